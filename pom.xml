@@ -527,6 +527,7 @@
                   <pathToExe>${project.build.directory}/tools/palantir-java-format</pathToExe>
                   <arguments>
                     <argument>--palantir</argument>
+                    <argument>--skip-reflowing-long-strings</argument>
                     <argument>-</argument>
                   </arguments>
                 </nativeCmd>
@@ -603,6 +604,8 @@
                   <target>
                     <apply executable="${project.build.directory}/tools/palantir-java-format" parallel="true" resultproperty="format.result">
                       <arg value="--palantir"/>
+                      <!-- As in the other profile: with it, the two indent some strings differently. -->
+                      <arg value="--skip-reflowing-long-strings"/>
                       <arg value="--dry-run"/>
                       <arg value="--set-exit-if-changed"/>
                       <fileset dir="${project.basedir}" includes="*/src/*/java/**/*.java"/>

@@ -97,9 +97,9 @@ final class Introductions {
         if (isLost && !mayTakePart()) {
             return Optional.of(
                     "has lost its disk, and was the only one to vote: put its data directory back as it was when the"
-                        + " node stopped, not an older copy; or, to begin anew without what it had acknowledged, do"
-                        + " this on each other node, one after the other, each once /readyz of the last one is good:"
-                        + " stop it, remove the folder store/groups/"
+                            + " node stopped, not an older copy; or, to begin anew without what it had acknowledged, do"
+                            + " this on each other node, one after the other, each once /readyz of the last one is"
+                            + " good: stop it, remove the folder store/groups/"
                             + RaftSettings.raftName(membership.group()) + " in its data directory, and start it again");
         }
         Set<String> missing = new TreeSet<>(standing.get().others());
@@ -260,9 +260,9 @@ final class Introductions {
             isLockedOut = true;
             LOG.error(
                     "group {}: node {} remembers another replica on node {}: its disk was lost, and with it what it"
-                        + " had promised. It takes no part until an operator lets it in as a new one, with"
-                        + " 'bin/meridian admin replace-node {}'. If the old data directory is still there, stop the"
-                        + " node and put that back instead",
+                            + " had promised. It takes no part until an operator lets it in as a new one, with"
+                            + " 'bin/meridian admin replace-node {}'. If the old data directory is still there, stop"
+                            + " the node and put that back instead",
                     membership.group(),
                     voter,
                     self.node(),

@@ -14,8 +14,8 @@ public final class NoisyMachineException extends RuntimeException {
         super(String.format(
                 Locale.ROOT,
                 "other processes use %.2f cores and the hypervisor takes %.2f, more than %.2f together: figures"
-                    + " measured now would mean nothing. Stop what else is running, or give --force for figures marked"
-                    + " as not valid.",
+                        + " measured now would mean nothing. Stop what else is running, or give --force for figures"
+                        + " marked as not valid.",
                 usage.others(),
                 usage.stolen(),
                 coresMax));

@@ -190,8 +190,9 @@ public final class HugeCommand implements Callable<Integer> {
         text.append(String.format(
                 Locale.ROOT,
                 "Measured on %s by `bin/meridian bench huge` on %s: one node, with %,d elements in each value, a"
-                    + " quarter of a million in those that are a `part`, and %,d small keys. Meanwhile %d clients at"
-                    + " each level made %d reads a second each. Of %d runs: the longest, and all of the reads.%n%n",
+                        + " quarter of a million in those that are a `part`, and %,d small keys. Meanwhile %d clients"
+                        + " at each level made %d reads a second each. Of %d runs: the longest, and all of the"
+                        + " reads.%n%n",
                 LocalDate.now(ZoneOffset.UTC),
                 Machine.description(),
                 elements,

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description =
                 "Measures what clients cost a node that wait for an element, subscriptions, and listeners over HTTP,"
-                    + " while nothing happens: memory, and processor time; and how soon all listeners have a message.")
+                        + " while nothing happens: memory, and processor time; and how soon all listeners have a"
+                        + " message.")
 public final class WaitingCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final double MEBI = 1 << 20;

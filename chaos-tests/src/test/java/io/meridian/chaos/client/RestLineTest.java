@@ -70,7 +70,7 @@ class RestLineTest {
     void everyKindOfAnswerIsUnderstood() {
         assertThat(send(
                         "[{\"result\":\"x\"},{\"result\":7},{\"result\":null},{\"result\":[\"a\",\"b\"]},{\"error\":\"ERR"
-                            + " no\"}]",
+                                + " no\"}]",
                         "a",
                         "b",
                         "c",

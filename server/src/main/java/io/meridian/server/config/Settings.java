@@ -55,8 +55,8 @@ final class Settings {
             "tls.certificate",
             Type.PATH,
             "The file with the node's certificate, and those between it and its authority behind it, as PEM. With it"
-                + " the ports for clients speak TLS, and nodes speak TLS with each other. This file and the next two"
-                + " are read again when they change. A relative path counts from this file's folder.");
+                    + " the ports for clients speak TLS, and nodes speak TLS with each other. This file and the next"
+                    + " two are read again when they change. A relative path counts from this file's folder.");
     static final Setting<Path> TLS_KEY =
             optional("tls.key", Type.PATH, "The file with the certificate's private key, as PEM, not encrypted.");
     static final Setting<Path> TLS_AUTHORITIES = optional(
@@ -86,15 +86,15 @@ final class Settings {
             "regions.<region>.nodes.<node>",
             Type.PEER_ADDRESS,
             "A node of a region, and the address at which other nodes reach it. The nodes of a region are the voters"
-                + " of the group that is at home there, so an odd number of them is best. Once the region has begun,"
-                + " its nodes keep their names; addresses may change.");
+                    + " of the group that is at home there, so an odd number of them is best. Once the region has"
+                    + " begun, its nodes keep their names; addresses may change.");
 
     static final Setting<HostPort> REGION_RESP = optional(
             "regions.<region>.resp.<node>",
             Type.PEER_ADDRESS,
             "The address at which Redis clients reach the node, for those in cluster mode: they are told of the nodes"
-                + " of the region that have one. Absent: each node tells of itself alone, at the address at which the"
-                + " client has reached it.");
+                    + " of the region that have one. Absent: each node tells of itself alone, at the address at which"
+                    + " the client has reached it.");
 
     static final Setting<String> REGION_LEADER = optional(
             "regions.<region>.leader",
@@ -188,8 +188,8 @@ final class Settings {
             Type.memory("1MiB", "64TiB", MemoryLimit.PERCENT_MAX),
             "60%",
             "How much the keys and values of all databases may take, as `used_memory` of `INFO` tells it; with more,"
-                + " the leader evicts keys, or refuses commands that take memory. The rest of the heap is for requests"
-                + " and replies, for snapshots, and for the garbage collector. Give all nodes the same.");
+                    + " the leader evicts keys, or refuses commands that take memory. The rest of the heap is for"
+                    + " requests and replies, for snapshots, and for the garbage collector. Give all nodes the same.");
     static final Setting<EvictionPolicy> POLICY = row(
             "limits.maxmemory-policy",
             Type.oneOf(EvictionPolicy.class),
@@ -238,17 +238,17 @@ final class Settings {
             Type.bytes("64KiB", "4GiB"),
             "64MiB",
             "How many bytes of replies may wait for a Redis client that does not read; with more, it is disconnected"
-                + " when it takes none and sends none for 10 s. From 1 MiB on none of its commands is taken until it"
-                + " reads, so that only replies to those taken before come to more. With 1MiB or less, whoever is"
-                + " stopped so and does nothing for 10 s is disconnected.");
+                    + " when it takes none and sends none for 10 s. From 1 MiB on none of its commands is taken until"
+                    + " it reads, so that only replies to those taken before come to more. With 1MiB or less, whoever"
+                    + " is stopped so and does nothing for 10 s is disconnected.");
     static final Setting<Long> INPUT_BYTES = row(
             "limits.input-bytes-per-connection",
             Type.bytes("64KiB", "64GiB"),
             "256MiB",
             "How many bytes a Redis client may send while replies wait for it to read them: the longest pipeline of"
-                + " one that writes all before it reads. Beyond them no more is read from it; when it still reads"
-                + " nothing for 10 s it gets an error behind the replies, and is disconnected. All clients of a node"
-                + " together may have sent a quarter as much as its heap may take, in memory outside of it.");
+                    + " one that writes all before it reads. Beyond them no more is read from it; when it still reads"
+                    + " nothing for 10 s it gets an error behind the replies, and is disconnected. All clients of a"
+                    + " node together may have sent a quarter as much as its heap may take, in memory outside of it.");
 
     static final Setting<Duration> REQUEST_TIMEOUT = row(
             "timeouts.request",

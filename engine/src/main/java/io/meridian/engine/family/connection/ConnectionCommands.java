@@ -95,8 +95,8 @@ public final class ConnectionCommands {
     private static final Reply.Failure UNSUPPORTED_PROTOCOL = new Reply.Failure("NOPROTO unsupported protocol version");
     private static final Reply.Failure HELLO_NEEDS_AUTH = new Reply.Failure(
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
-                + " <user> <pass> option can be used to authenticate the client and select the RESP protocol version"
-                + " at the same time");
+                    + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
+                    + " version at the same time");
     private static final Reply.Failure NO_PASSWORD =
             new Reply.Failure("ERR AUTH <password> called without any password configured for the default user. Are you"
                     + " sure your configuration is correct?");

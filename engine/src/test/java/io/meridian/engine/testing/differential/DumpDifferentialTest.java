@@ -67,9 +67,9 @@ class DumpDifferentialTest {
                 "hash-max-listpack-entries 0 set-max-listpack-entries 0 set-max-intset-entries 0 "
                         + "zset-max-listpack-entries 0 list-max-listpack-size 1 stream-node-max-entries 1",
                 "hash-max-listpack-entries 100000 hash-max-listpack-value 100000 set-max-listpack-entries 100000"
-                    + " set-max-listpack-value 100000 set-max-intset-entries 100000 zset-max-listpack-entries 100000"
-                    + " zset-max-listpack-value 100000 list-max-listpack-size -5 stream-node-max-entries 0"
-                    + " stream-node-max-bytes 0"
+                        + " set-max-listpack-value 100000 set-max-intset-entries 100000 zset-max-listpack-entries"
+                        + " 100000 zset-max-listpack-value 100000 list-max-listpack-size -5 stream-node-max-entries 0"
+                        + " stream-node-max-bytes 0"
             })
     void valuesGoThereAndBack(String settings) {
         send("CONFIG SET " + settings);
