@@ -61,6 +61,7 @@ final class AppliedState {
     private final String group;
     private final CommandTable commands;
     private final GroupClock clock;
+    private final LongSupplier groupMillis;
     private final StampedLock lock = new StampedLock();
     private final AtomicInteger waitingReaders = new AtomicInteger();
 
@@ -87,6 +88,7 @@ final class AppliedState {
         this.group = group;
         this.commands = commands;
         this.clock = clock;
+        this.groupMillis = clock::millis;
         this.state = new GroupState(commands);
     }
 
@@ -187,7 +189,7 @@ final class AppliedState {
      * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock: for a reader's state.
      */
     NumberedView view(GroupState state, int database, int number) {
-        return whole(state).view(database, number, clock.millis(), seed());
+        return whole(state).view(database, number, groupMillis, seed());
     }
 
     /** A view like {@link #view}'s as of an earlier moment, or of the last entry's if that is later. */
