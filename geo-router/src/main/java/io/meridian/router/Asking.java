@@ -30,6 +30,8 @@ final class Asking implements Query {
     private boolean isTooOld;
     private boolean metUnsettled;
     private long stalenessMillis;
+    // Whether the staleness that was last found holds for the next query too.
+    private boolean isStalenessKnown;
     private boolean isTimed;
     private long nanos;
 
@@ -54,6 +56,15 @@ final class Asking implements Query {
     /** Sets whether the next queries are timed, for {@link #nanos}. */
     void timed(boolean whether) {
         isTimed = whether;
+    }
+
+    /**
+     * Sets whether the next query came together with the last one, for the same replica. A replica never goes back, so
+     * it shows that query nothing that was older when both came: three looks at clocks are saved. A level with a bound
+     * looks anew all the same.
+     */
+    void cameWithLast(boolean whether) {
+        isStalenessKnown = whether && stalenessMillis != Long.MAX_VALUE;
     }
 
     /** How long the last timed query ran, without its wait for the group's lock. */
@@ -95,7 +106,10 @@ final class Asking implements Query {
         isLong = false;
         isTooOld = false;
         metUnsettled = false;
-        stalenessMillis = Long.MAX_VALUE;
+        isStalenessKnown &= !at.isBounded();
+        if (!isStalenessKnown) {
+            stalenessMillis = Long.MAX_VALUE;
+        }
         Reply reply;
         try {
             reply = of.read(databaseId, number, this);
@@ -114,7 +128,7 @@ final class Asking implements Query {
     public Reply on(KeyspaceView keys) {
         isLong = false;
         Replica shown = replica;
-        if (shown != null) {
+        if (shown != null && !isStalenessKnown) {
             // Here, under the group's lock: a query may have waited for it while the state grew old, and once it is
             // given back the replica may be fresher than what was read.
             stalenessMillis = shown.stalenessMillis();

@@ -42,6 +42,9 @@ final class Reads {
     // Whether one of the waiting reads looks at much; set until all are answered.
     private boolean isAnyLong;
     private boolean isHandingOut;
+    // In which turn of the lane, and of which group, this node's replica was last read.
+    private long readTurn = -1;
+    private int readGroup;
 
     Reads(RouterSession session, Router router, Lane lane, Promises promises, Waits waits) {
         this.session = session;
@@ -326,6 +329,9 @@ final class Reads {
     @Nullable
     Reply here(GroupRoute from, Query query) {
         int number = session.client().selected();
+        asking.cameWithLast(readTurn == lane.turn() && readGroup == from.ordinal());
+        readTurn = lane.turn();
+        readGroup = from.ordinal();
         Reply reply = asking.askShortly(from.replica(), session.databaseId(), number, query, promises.level());
         if (reply == null) {
             return null;

@@ -321,6 +321,8 @@ public final class RouterSession implements Session {
      * its commands wait together for no longer than a request may take.
      */
     public void beginRequest() {
+        // Nothing that was noted once for the commands of the request before holds for these.
+        lane.readEnded();
         promises.beginRequest();
         waits.beginRequest();
     }

@@ -93,6 +93,31 @@ class BoundedReadTest extends BesideHome {
         wasServed("us", "home", 0);
     }
 
+    @Test
+    void readsThatCameTogetherShareOneLookAtTheAgeUnlessTheyHaveABound() {
+        LastRead last = session.promises().lastRead();
+        session.promises().level(Consistency.EVENTUAL);
+        replica.staleness(100);
+        send("GET k");
+        replica.staleness(200);
+        send("GET k");
+        assertThat(last.stalenessMillis()).isEqualTo(100);
+
+        session.lane().readEnded();
+        send("GET k");
+        assertThat(last.stalenessMillis()).isEqualTo(200);
+
+        replica.staleness(300);
+        session.beginRequest();
+        send("GET k");
+        assertThat(last.stalenessMillis()).isEqualTo(300);
+
+        session.promises().level(Consistency.bounded(BOUND));
+        replica.staleness(400);
+        send("GET k");
+        wasServed("eu", "here", 400);
+    }
+
     private void wasServed(String region, String node, long staleness) {
         LastRead last = session.promises().lastRead();
         assertThat(List.of(last.region(), last.node(), last.level())).containsExactly(region, node, "bounded=500");
