@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /** One group on real nodes in this process: each has a port, a transport, a store and a directory of its own. */
 final class StoreCluster implements AutoCloseable {
     static final String GROUP = "here/0";
-    static final String CLUSTER = "test";
+    /** Another one in each process: a port that a stopped node had may be given to a node of another test. */
+    static final String CLUSTER = "test-" + ProcessHandle.current().pid();
 
     private static final String HOST = "127.0.0.1";
 

@@ -116,7 +116,9 @@ final class RaftCluster implements AutoCloseable {
     }
 
     Running startNode(String name) throws IOException {
-        PeerIdentity self = PeerIdentity.starting("test", name, 0, PeerSecret.NONE, TestPeers.LEVELS);
+        // Another one in each process: a port that a stopped node had may be given to a node of another test.
+        String cluster = "test-" + ProcessHandle.current().pid();
+        PeerIdentity self = PeerIdentity.starting(cluster, name, 0, PeerSecret.NONE, TestPeers.LEVELS);
         TransportOptions limits = shape.limits();
         PeerChannels channels = new PeerChannels(self, addresses, threads, limits, shape.delay(), Optional.empty());
         PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, limits);
