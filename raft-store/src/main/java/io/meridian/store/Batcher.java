@@ -46,7 +46,7 @@ final class Batcher {
         /**
          * The entry was committed and applied.
          *
-         * @param isLast whether no other is under way, nor about to be
+         * @param isLast whether no other is under way, nor expected in a moment
          */
         void applied(Proposal proposal, boolean isLast);
 
@@ -397,8 +397,10 @@ final class Batcher {
         lock.lock();
         try {
             remove(proposal);
-            isLast = inFlight.isEmpty() && intake.first() == null;
             gathering.ended(proposal.commands, intake.queuedCommands(), nanos, now);
+            // Clients of other nodes send nothing more before they have heard of this entry.
+            boolean isNextExpected = gathering.isSteady() && !proposal.hasForwarded;
+            isLast = inFlight.isEmpty() && intake.first() == null && !isNextExpected;
         } finally {
             lock.unlock();
         }

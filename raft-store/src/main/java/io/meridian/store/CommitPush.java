@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class CommitPush {
     private static final long FIRST_LOOK_MICROS = 1_000;
-    private static final long LATEST_LOOK_MICROS = 8_000;
+    private static final long LATEST_LOOK_MICROS = 4_000;
 
     private final ScheduledExecutorService timers;
     private final ReplicaCounters counters;
@@ -37,7 +37,7 @@ final class CommitPush {
     /**
      * Notes that the leader has applied an entry; on its applier's thread.
      *
-     * @param isLast whether none is behind it yet
+     * @param isLast whether none is behind it yet, nor expected in a moment
      */
     void applied(boolean isLast) {
         if (isLast) {
@@ -60,7 +60,7 @@ final class CommitPush {
 
     private void look(long proposalsBefore, long delayMicros) {
         if (counters.proposals() != proposalsBefore) {
-            // Each newer entry tells what was committed before it. Under a steady load, a look each 8 ms costs little.
+            // Each newer entry tells what was committed before it. Under a steady load, a look each 4 ms costs little.
             arm(Math.min(2 * delayMicros, LATEST_LOOK_MICROS));
             return;
         }

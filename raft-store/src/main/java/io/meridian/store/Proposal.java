@@ -71,6 +71,8 @@ final class Proposal implements Closure {
     long bytes;
     int commands;
     long proposedNanos;
+    /** Whether clients of another node wait until their node's replica shows the entry. */
+    boolean hasForwarded;
     /** See {@link Batcher.Log#isDiskBehind}. */
     boolean mayBeRefused;
 
@@ -93,6 +95,7 @@ final class Proposal implements Closure {
         bundles.add(waiting);
         bytes += waiting.bytes;
         commands += waiting.bundle.size();
+        hasForwarded |= waiting.completion.isForwarded();
     }
 
     /** Claims the proposal: only the first caller gets true, and it must complete the bundles. */

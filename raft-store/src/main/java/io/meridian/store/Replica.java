@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replica implements io.meridian.engine.entry.Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-    /** An entry waits for more commands no longer than the last ones took; see ADR 0021. */
-    private static final int GATHERING_PERCENT_MAX = 100;
+    /** An entry waits for more commands no longer than twice what the last ones took; see ADR 0047. */
+    private static final int GATHERING_PERCENT_MAX = 200;
 
     private final Store store;
     private final Membership membership;

@@ -35,6 +35,7 @@ final class BatcherTest {
         final List<Waiting> readNow = new ArrayList<>();
         final List<Runnable> later = new ArrayList<>();
         boolean isDiskBehind;
+        boolean wasLast;
         long atOnceMax = Long.MAX_VALUE;
 
         @Override
@@ -59,7 +60,9 @@ final class BatcherTest {
         }
 
         @Override
-        public void applied(Proposal proposal, boolean isLast) {}
+        public void applied(Proposal proposal, boolean isLast) {
+            wasLast = isLast;
+        }
 
         @Override
         public void later(long nanos, Runnable action) {
@@ -79,7 +82,16 @@ final class BatcherTest {
     }
 
     private Bundle.Completion completion(String name) {
+        return completion(name, false);
+    }
+
+    private Bundle.Completion completion(String name, boolean isForwarded) {
         return new Bundle.Completion() {
+            @Override
+            public boolean isForwarded() {
+                return isForwarded;
+            }
+
             @Override
             public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
                 fates.add(name + " applied");
@@ -195,6 +207,21 @@ final class BatcherTest {
         assertThat(log.later).as("one alarm at a time").hasSize(1);
         patient.submit(one.bundle("SET k 7"), completion("last"));
         assertThat(sizes()).containsExactly(1, 3);
+    }
+
+    @Test
+    void aSteadyStreamLeavesItsCommitIndexToTheNextEntryUnlessAnotherNodeWaitsForIt() {
+        // So patient that any pause of this thread is a short one.
+        Batcher patient = new Batcher(tuning, counters, log, IntakeTest.of(tuning), new Gathering(Integer.MAX_VALUE));
+        patient.lead(1, null);
+        List<Boolean> pushed = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            patient.submit(one.bundle("SET k " + i), completion("write", i == 10));
+            log.apply(i);
+            pushed.add(log.wasLast);
+        }
+
+        assertThat(pushed).startsWith(true, true, true).endsWith(false, true, false);
     }
 
     @Test

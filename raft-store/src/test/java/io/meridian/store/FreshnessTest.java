@@ -38,6 +38,22 @@ final class FreshnessTest {
         }
     }
 
+    /** The entry that was expected to carry the commit index does not come. */
+    @Test
+    void theEndOfAStreamOfWritesIsPushedToo() throws Exception {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
+            TestClient client = new TestClient();
+            for (int i = 0; i < 300; i++) {
+                client.run(cluster, "SET k " + i);
+            }
+            long pushesBefore = cluster.leader().counters().commitPushes();
+
+            client.run(cluster, "SET k last");
+
+            eventually("some were told", () -> cluster.leader().counters().commitPushes() > pushesBefore);
+        }
+    }
+
     @Test
     void whoWaitsInVainForAnIndexIsToldSo() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {

@@ -89,6 +89,22 @@ final class GatheringTest {
     }
 
     @Test
+    void entriesAreSteadyWhenEightHaveFollowedClosely() {
+        for (int i = 0; i < 3; i++) {
+            entries(1, 0);
+            assertThat(gathering.isSteady()).isTrue();
+
+            now += ENTRY_NANOS;
+            for (int followed = 0; followed < 8; followed++) {
+                ended(1, 0);
+                assertThat(gathering.isSteady()).isFalse();
+            }
+            ended(1, 0);
+            assertThat(gathering.isSteady()).isTrue();
+        }
+    }
+
+    @Test
     void withoutAShareItNeverWaits() {
         Gathering never = new Gathering(0);
         for (int i = 0; i < 50; i++) {

@@ -281,6 +281,11 @@ public final class Bundle {
         default void timed(List<ItemTime> times) {}
 
         void failed(Outcome outcome, String reason);
+
+        /** Whether the bundle came from another node, whose clients are answered once its own replica shows it. */
+        default boolean isForwarded() {
+            return false;
+        }
     }
 
     /** The outcome for a bundle that did not come back applied. */

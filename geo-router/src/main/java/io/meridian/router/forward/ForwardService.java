@@ -173,6 +173,11 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 public void failed(Outcome outcome, String reason) {
                     fail(id, outcome, reason, leaderOf(replica));
                 }
+
+                @Override
+                public boolean isForwarded() {
+                    return true;
+                }
             });
         }
 
