@@ -77,7 +77,16 @@ final class Leadership implements Applier.Listener {
 
     /** Looks at the wall clocks of the group's nodes, where this one leads. */
     void keepTime() {
-        timekeeper.look(store.wallClocks().of(membership.nodes(), timekeeper.sinceMicros()));
+        if (timekeeper.leads()) {
+            timekeeper.look(store.wallClocks().of(membership.nodes(), timekeeper.sinceMicros()));
+        }
+    }
+
+    /** The same ahead of the next tick, where this node was elected and waits to learn the time. */
+    void keepTimeToBegin() {
+        if (timekeeper.waits()) {
+            keepTime();
+        }
     }
 
     /** Learns the group's time from another replica, which has kept it while this node was away. */

@@ -34,6 +34,9 @@ final class MajoritySpace {
         if (disk.isLow()) {
             return "no space left on the leader's disk";
         }
+        if (!otherDisks.isAnyOut()) {
+            return null;
+        }
         List<String> low =
                 others.get().stream().filter(otherDisks::takesNoWrites).sorted().toList();
         return isMajorityWithout(low::contains) ? null : "no space left on " + String.join(", ", low);
@@ -41,7 +44,7 @@ final class MajoritySpace {
 
     /** Whether there is space for the entries that only remove something. */
     boolean isForRemovals() {
-        return !disk.isExhausted() && isMajorityWithout(otherDisks::takesNoEntries);
+        return !disk.isExhausted() && (!otherDisks.isAnyOut() || isMajorityWithout(otherDisks::takesNoEntries));
     }
 
     /** Whether this node has a majority without those that lack space; also where it has none for another reason. */

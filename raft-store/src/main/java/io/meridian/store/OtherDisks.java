@@ -33,6 +33,11 @@ final class OtherDisks {
         }
     }
 
+    /** Whether any node takes no writes or no entries. */
+    boolean isAnyOut() {
+        return !withoutWrites.isEmpty() || !withoutEntries.isEmpty();
+    }
+
     /** Whether others had better lead. */
     boolean hadBetterNotLead(String node) {
         return notToLead.contains(node);

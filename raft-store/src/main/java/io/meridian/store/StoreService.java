@@ -130,7 +130,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                     replica.leadership().hearTime(now + timeAhead, now + question.getWallAheadMicros());
                 }
                 // A new leader may have waited for the wall clock that the question tells.
-                replica.leadership().keepTime();
+                replica.leadership().keepTimeToBegin();
                 replica.freshnessAnswers().answer().ifPresent(answer::addGroups);
             }
         }

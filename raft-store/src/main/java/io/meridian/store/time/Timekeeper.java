@@ -106,6 +106,16 @@ public final class Timekeeper {
         return Math.abs(calendarMicros - wallMicros) <= 2 * TOLERANCE_MICROS;
     }
 
+    /** Whether this node leads, or was elected: else there is no use in a {@link #look}. */
+    public synchronized boolean leads() {
+        return leads;
+    }
+
+    /** Whether this node was elected, and does not know the time well enough to begin. */
+    public synchronized boolean waits() {
+        return beginning != null;
+    }
+
     /** Since when this node leads, on its monotonic clock: wall clocks count that were heard of since then. */
     public long sinceMicros() {
         return sinceMicros;
