@@ -59,9 +59,9 @@ final class Asking implements Query {
     }
 
     /**
-     * Sets whether the next query came together with the last one, for the same replica. A replica never goes back, so
-     * it shows that query nothing that was older when both came: three looks at clocks are saved. A level with a bound
-     * looks anew all the same.
+     * Sets whether the next query came together with the last one, for the same replica. If so, the staleness found for
+     * that one is used again, which saves three looks at clocks: a replica only grows fresher than it was when both
+     * came. A bounded read measures anew all the same.
      */
     void cameWithLast(boolean whether) {
         isStalenessKnown = whether && stalenessMillis != Long.MAX_VALUE;

@@ -72,8 +72,8 @@ public final class Lane {
     }
 
     /**
-     * Ends a turn once all that was read at once from one connection has been taken: a turn without an action of
-     * {@link #atTurnEnd} ends here only.
+     * Ends a turn: commands taken from now on did not come together with those before, and share nothing that was noted
+     * once for them. A turn without an action of {@link #atTurnEnd} ends here only.
      */
     public void readEnded() {
         turn++;

@@ -137,6 +137,7 @@ final class Metering {
         private void tell() {
             String leader = route.leader().orElse("");
             if (leader.isEmpty()) {
+                // Makes the route pick a voter, who is asked the next time.
                 var _ = route.failed("", "");
                 return;
             }

@@ -6,7 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Spec;
 import java.util.function.Supplier;
 
-/** A client with commands in an {@link Outbox}, as far as that needs it. For the lane's thread. */
+/** What an {@link Outbox} needs of a client whose commands it carries. For the lane's thread. */
 interface Sender {
     /** Whether what a replica shows at an index would be less than the client is promised. */
     boolean hasSeenBeyond(GroupRoute route, long incarnation, long index);

@@ -9,6 +9,7 @@ import io.meridian.engine.testing.Bundles;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.LoneNode;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.Topologies;
 import io.meridian.router.token.SessionToken;
@@ -59,7 +60,7 @@ abstract class BesideHome {
         return Topologies.of("us here home", "eu far");
     }
 
-    final class Home implements Peers {
+    final class Home extends NoPeers {
         @Override
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
             if (takesWrites) {
@@ -72,11 +73,6 @@ abstract class BesideHome {
         @Override
         public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
             home.add(new Asked(node, read, completion));
-        }
-
-        @Override
-        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-            throw new IllegalStateException("no turns at " + node);
         }
 
         @Override

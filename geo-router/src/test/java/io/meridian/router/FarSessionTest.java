@@ -10,6 +10,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.LoneNode;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.Topologies;
 import io.meridian.router.token.SessionToken;
@@ -118,7 +119,7 @@ class FarSessionTest {
         assertThat(replies).last().isEqualTo(new Reply.Array(List.of(Reply.NIL)));
     }
 
-    private final class Others implements Peers {
+    private final class Others extends NoPeers {
         @Override
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
             throw new IllegalStateException("no bundle was expected");
@@ -128,11 +129,6 @@ class FarSessionTest {
         public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
             asked.add(node);
             reads.add(completion);
-        }
-
-        @Override
-        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-            throw new IllegalStateException("no turns at " + node);
         }
 
         @Override

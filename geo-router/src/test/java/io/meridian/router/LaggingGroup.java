@@ -17,6 +17,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ final class LaggingGroup {
      * any.
      */
     Peers peers() {
-        return new Peers() {
+        return new NoPeers() {
             @Override
             public void submit(
                     String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
@@ -131,11 +132,6 @@ final class LaggingGroup {
                         back.done(reply, asked.shown(asked.appliedIndex(), 0));
                     }
                 });
-            }
-
-            @Override
-            public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-                throw new IllegalStateException("no turns at " + node);
             }
 
             @Override

@@ -9,6 +9,7 @@ import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.Topologies;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class MeteringFromAfarTest {
             new AtomicLong(1)::getAndIncrement);
 
     /** Two voters, of which one leads and the other knows that. */
-    private final class Home implements Peers {
+    private final class Home extends NoPeers {
         @Override
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
             if (node.equals("leader")) {
@@ -48,11 +49,6 @@ final class MeteringFromAfarTest {
                 completion.leaderIs("leader");
                 completion.failed("not the leader");
             }
-        }
-
-        @Override
-        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-            throw new IllegalStateException("no turns at " + node);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.LoneNode;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.Topologies;
@@ -322,7 +323,7 @@ class OutboxOrderTest {
     }
 
     /** Remembers what was sent, and answers when the test says so, or at once that it cannot be sent. */
-    private static final class SentBundles implements Peers {
+    private static final class SentBundles extends NoPeers {
         private final List<String> sent = new ArrayList<>();
         private final List<ForwardCompletion> completions = new ArrayList<>();
         private boolean isBroken;
@@ -340,11 +341,6 @@ class OutboxOrderTest {
         @Override
         public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
             throw new IllegalStateException("no read was expected");
-        }
-
-        @Override
-        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-            throw new IllegalStateException("no turns at " + node);
         }
 
         @Override

@@ -2,13 +2,13 @@
 package io.meridian.store;
 
 /**
- * Whether the next entry waits a moment for the clients that the last one has answered.
+ * Predicts when the next entry comes, and decides whether it waits for the clients that the last one has answered.
  *
  * <p>Clients that wait for each reply fall into two halves otherwise: while the commands of one are in an entry those
  * of the other gather, and an entry carries half of what it could. So the clients of an entry are expected to send
- * their next commands, and the next entry waits until nine tenths of these have come, for at most a share of the time that an
- * entry takes on average. Where they do not come in time, because the clients are far away or seldom write, the next 1, then
- * 3, then 7 entries and so on do not wait.
+ * their next commands, and the next entry waits until nine tenths of these have come, for at most {@code percentMax}
+ * percent of the time that an entry takes on average. Where they do not come in time, because the clients are far away
+ * or seldom write, the next 1, then 3, then 7 entries and so on do not wait.
  *
  * <p>Not safe for several threads: the batcher's lock guards it.
  */

@@ -36,11 +36,10 @@ public final class AnsweredRequests {
     /** The most bytes of answers: beyond, the oldest answers are forgotten, but not that there were some. */
     static final long BYTES_MAX = 16 << 20;
 
-    /**
-     * The divisor of a database's memory that gives what all this may take: no command frees it, so it must leave room
-     * for keys. And the divisor of that part for the answers.
-     */
-    private static final int PART = 4;
+    /** Requests and answers take a quarter of a database's memory at most: no command frees them. */
+    private static final int MEMORY_DIVISOR = 4;
+    /** The answers alone take a sixteenth at most. */
+    private static final int ANSWERS_DIVISOR = 16;
 
     /** About how many bytes a request takes beside its key and its answer. */
     private static final int BYTES_BESIDE = 160;
@@ -85,7 +84,7 @@ public final class AnsweredRequests {
 
     /** Whether no new request may be kept, and so none applied: each that is known may still be sent again. */
     public boolean isFull(long memoryBytesMax) {
-        return requests.size() >= KEYS_MAX || requestBytes + answerBytes > memoryBytesMax / PART;
+        return requests.size() >= KEYS_MAX || requestBytes + answerBytes > memoryBytesMax / MEMORY_DIVISOR;
     }
 
     /** The answer to a request that {@link #find} knows; empty where it is not kept. */
@@ -107,7 +106,7 @@ public final class AnsweredRequests {
             answers.put(kept, answer.copy());
             countAnswer(answer, 1);
         }
-        while (answerBytes > Math.min(BYTES_MAX, memoryBytesMax / PART / PART)) {
+        while (answerBytes > Math.min(BYTES_MAX, memoryBytesMax / ANSWERS_DIVISOR)) {
             countAnswer(answers.pollFirstEntry().getValue(), -1);
         }
     }

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.testing;
 
-import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.entry.Bundle;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.Counters;
 import io.meridian.router.Credentials;
@@ -165,29 +161,5 @@ public final class LoneNode implements AutoCloseable {
 
     private static User user(String name, String token, boolean isReadOnly) {
         return new User(name, AccessToken.of(token), isReadOnly, Optional.empty());
-    }
-
-    /** There is no other node. */
-    private static final class NoPeers implements Peers {
-        @Override
-        public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
-            completion.failed(Bundle.Outcome.NOT_APPLIED, "no node " + node);
-        }
-
-        @Override
-        public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
-            completion.failed("no node " + node);
-        }
-
-        @Override
-        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
-            throw new IllegalStateException("no turns at " + node);
-        }
-
-        @Override
-        public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
-            throw new IllegalStateException("no node " + node + " to ask for " + Bytes.of(group));
-        }
     }
 }

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.testing;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.Replica;
+import io.meridian.router.Peers;
+import io.meridian.router.Turns;
+import java.util.List;
+
+/** There is no other node; a test that has one overrides what it is asked. */
+public class NoPeers implements Peers {
+    @Override
+    public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
+        completion.failed(Bundle.Outcome.NOT_APPLIED, "no node " + node);
+    }
+
+    @Override
+    public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
+        completion.failed("no node " + node);
+    }
+
+    @Override
+    public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
+        throw new IllegalStateException("no turns at " + node);
+    }
+
+    @Override
+    public void whenApplied(
+            String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+        throw new IllegalStateException("no node " + node + " to ask for " + Bytes.of(group));
+    }
+}
