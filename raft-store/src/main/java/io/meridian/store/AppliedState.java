@@ -61,7 +61,6 @@ final class AppliedState {
     private final String group;
     private final CommandTable commands;
     private final GroupClock clock;
-    private final LongSupplier groupMillis;
     private final StampedLock lock = new StampedLock();
     private final AtomicInteger waitingReaders = new AtomicInteger();
 
@@ -88,7 +87,6 @@ final class AppliedState {
         this.group = group;
         this.commands = commands;
         this.clock = clock;
-        this.groupMillis = clock::millis;
         this.state = new GroupState(commands);
     }
 
@@ -189,7 +187,8 @@ final class AppliedState {
      * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock: for a reader's state.
      */
     NumberedView view(GroupState state, int database, int number) {
-        return whole(state).view(database, number, groupMillis, seed());
+        // Now, and not when the query first needs it: writes that came in time may wait for the lock meanwhile.
+        return whole(state).view(database, number, clock.millis(), seed());
     }
 
     /** A view like {@link #view}'s as of an earlier moment, or of the last entry's if that is later. */

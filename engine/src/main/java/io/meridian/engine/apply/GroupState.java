@@ -18,7 +18,6 @@ import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.RemovalCounts;
 import io.meridian.engine.keyspace.UseClock;
 import io.meridian.engine.keyspace.Victims;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,13 +100,8 @@ public final class GroupState {
      * @param nowMillis the group's time; not before the last entry's moment, by which writes may have seen a key gone
      */
     public NumberedView view(int database, int number, long nowMillis, long seed) {
-        return view(database, number, () -> nowMillis, seed);
-    }
-
-    /** The same with a clock for the group's time, which is asked once at most, while the query runs. */
-    public NumberedView view(int database, int number, LongSupplier millis, long seed) {
-        return keys.view(database, number, epochMillis, epochMillis, seed)
-                .goingBy(millis, UNSETTLED_MILLIS)
+        long now = Math.max(nowMillis, epochMillis);
+        return keys.view(database, number, now, Math.max(epochMillis, now - UNSETTLED_MILLIS), seed)
                 .showingUses();
     }
 

@@ -9,7 +9,6 @@ import io.meridian.engine.value.Value;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A numbered database as it is at a time, which also tells whether it has hidden a key that ended. */
@@ -20,13 +19,10 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     final GroupKeys keys;
     final int database;
     private final int number;
+    private final long nowMillis;
+    private final long settledMillis;
     private final long seed;
     private final NumberedView root;
-    // Of the root only. While there is a clock, it has not been asked yet, and both times are the last entry's.
-    private @Nullable LongSupplier clock;
-    private long nowMillis;
-    private long settledMillis;
-    private long unsettledMillis;
     private boolean metUnsettled;
     private boolean mustBeShort;
     private boolean showsUses;
@@ -51,43 +47,23 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         this.keys = sibling.keys;
         this.database = sibling.database;
         this.number = GroupKeys.checked(number);
+        this.nowMillis = sibling.nowMillis;
+        this.settledMillis = sibling.settledMillis;
         this.root = sibling.root;
         this.seed = Moment.mix(sibling.seed + ++root.siblings);
     }
 
-    /**
-     * Lets the view's time go on to what a clock says. The clock is asked once, and only if the query needs the time:
-     * most keys never end, and a look at it costs a tenth of a GET.
-     *
-     * @param millis gives the group's time
-     * @param unsettledMillis for how long after its end a key may still be shown by another node
-     */
-    public NumberedView goingBy(LongSupplier millis, long unsettledMillis) {
-        root.clock = millis;
-        root.unsettledMillis = unsettledMillis;
-        return this;
-    }
-
     @Override
     public long nowMillis() {
-        if (root.clock != null) {
-            root.ask(root.clock);
-        }
-        return root.nowMillis;
-    }
-
-    private void ask(LongSupplier millis) {
-        clock = null;
-        nowMillis = Math.max(nowMillis, millis.getAsLong());
-        settledMillis = Math.max(settledMillis, nowMillis - unsettledMillis);
+        return nowMillis;
     }
 
     @Override
     public boolean hasEnded(long endMillis) {
-        if (endMillis == NEVER || endMillis > nowMillis()) {
+        if (endMillis > nowMillis) {
             return false;
         }
-        if (endMillis > root.settledMillis) {
+        if (endMillis > settledMillis) {
             root.metUnsettled = true;
         }
         return true;

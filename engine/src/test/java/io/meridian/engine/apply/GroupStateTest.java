@@ -342,21 +342,6 @@ class GroupStateTest {
     }
 
     @Test
-    void aQueryAsksTheClockOnlyForAKeyThatEndsAndOnlyOnce() {
-        apply(state, entries.entry(10, entries.bundle("SET lasts v", "SET ends v PX 90")));
-        long[] clock = {98};
-        NumberedView view = state.view(0, 0, () -> ++clock[0], 0);
-
-        assertThat(view.exists(Bytes.of("lasts"))).isTrue();
-        assertThat(view.exists(Bytes.of("none"))).isFalse();
-        assertThat(clock).containsExactly(98);
-
-        assertThat(view.numbered(0).exists(Bytes.of("ends"))).isTrue();
-        assertThat(view.exists(Bytes.of("ends"))).isTrue();
-        assertThat(view.nowMillis()).isEqualTo(99);
-    }
-
-    @Test
     void anEndIsSettledByALaterEntryOrByTime() {
         apply(state, entries.entry(10, entries.bundle("SET k v PX 90")));
         Bytes key = Bytes.of("k");
