@@ -77,6 +77,8 @@ final class Batcher {
     private boolean paused;
     // Whether an alarm is set that looks again at what gathers.
     private boolean alarmed;
+    // Whether clients of another node wait for a commit index that was neither pushed nor sent with a later entry.
+    private boolean isAwaitedElsewhere;
 
     // Written under the lock.
     private volatile long term = NOT_LEADING;
@@ -384,6 +386,7 @@ final class Batcher {
         proposal.proposedNanos = System.nanoTime();
         proposal.mayBeRefused = log.isDiskBehind();
         inFlight.add(proposal);
+        isAwaitedElsewhere = false;
         return proposal;
     }
 
@@ -398,9 +401,9 @@ final class Batcher {
         try {
             remove(proposal);
             gathering.ended(proposal.commands, intake.queuedCommands(), nanos, now);
-            // Clients of other nodes send nothing more before they have heard of this entry.
-            boolean isNextExpected = gathering.isSteady() && !proposal.hasForwarded;
-            isLast = inFlight.isEmpty() && intake.first() == null && !isNextExpected;
+            isAwaitedElsewhere |= proposal.hasForwarded;
+            isLast = inFlight.isEmpty() && !isNextAboutToGo();
+            isAwaitedElsewhere &= !isLast;
         } finally {
             lock.unlock();
         }
@@ -413,6 +416,13 @@ final class Batcher {
         log.applied(proposal, isLast);
         proposal.afterwards.forEach(action -> Callbacks.run(() -> action.accept(true)));
         proposeMore();
+    }
+
+    /** Whether the next entry will soon carry the commit index. */
+    private boolean isNextAboutToGo() {
+        boolean isAnyQueued = intake.first() != null;
+        // Clients of other nodes send nothing before they have the index: an entry would gather for them in vain.
+        return isAwaitedElsewhere ? isAnyQueued && gatheringNanos() == 0 : isAnyQueued || gathering.isSteady();
     }
 
     /** Tells all who wait for an entry, which the caller has claimed, that it failed. */

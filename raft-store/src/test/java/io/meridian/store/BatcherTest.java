@@ -222,6 +222,14 @@ final class BatcherTest {
         }
 
         assertThat(pushed).startsWith(true, true, true).endsWith(false, true, false);
+
+        // An entry that left before a forwarded one was committed does not carry that one's index.
+        patient.submit(other.bundle("SET k far"), completion("far", true));
+        patient.submit(one.bundle("SET k near"), completion("near"));
+        log.apply(12);
+        assertThat(log.wasLast).isFalse();
+        log.apply(13);
+        assertThat(log.wasLast).isTrue();
     }
 
     @Test

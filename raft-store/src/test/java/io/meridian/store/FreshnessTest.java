@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,19 +40,17 @@ final class FreshnessTest {
         }
     }
 
-    /** The entry that was expected to carry the commit index does not come. */
     @Test
-    void theEndOfAStreamOfWritesIsPushedToo() throws Exception {
-        try (StoreCluster cluster = StoreCluster.steady(directory)) {
-            TestClient client = new TestClient();
-            for (int i = 0; i < 300; i++) {
-                client.run(cluster, "SET k " + i);
+    void theCommitIndexIsPushedWhereTheEntryThatWasToCarryItDoesNotCome() {
+        try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            ReplicaCounters counters = new ReplicaCounters();
+            CommitPush push = new CommitPush(timer, counters, () -> 1);
+            for (int i = 1; i <= 3; i++) {
+                push.applied(false);
+
+                int pushes = i;
+                eventually("it is pushed", () -> counters.commitPushes() == pushes);
             }
-            long pushesBefore = cluster.leader().counters().commitPushes();
-
-            client.run(cluster, "SET k last");
-
-            eventually("some were told", () -> cluster.leader().counters().commitPushes() > pushesBefore);
         }
     }
 
