@@ -12,6 +12,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.testing.Golden;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,11 @@ final class RepeatableTest {
         Transaction.Repeatable repeatable = new Transaction.Repeatable(Bytes.of(key), content, Long.MAX_VALUE);
         bundle.transaction(0, new Transaction(List.of(), steps, repeatable), false);
         return bundle;
+    }
+
+    @Test
+    void itsBytesInTheLogAreThoseOfEarlierVersions() {
+        Golden.assertSame("item-repeatable", bundle("key", 7, "INCR n").bytes().toBytes());
     }
 
     private static Reply array(Reply... items) {
