@@ -41,7 +41,7 @@ class PeerGuardTest {
     @ValueSource(
             strings = {"/io.meridian.proto.RaftPeer/Exchange", "/io.meridian.proto.Forwarding/Exchange", "/no/Such"})
     void aCallWithoutHelloIsRefusedBeforeItsFirstMessageIsWhole(String method) throws Exception {
-        try (TestPeers node = TestPeers.start("test", "a", addresses, threads);
+        try (TestPeers node = TestPeers.start("guarded", "a", addresses, threads);
                 RawHttp2 stranger = new RawHttp2(node.port())) {
             stranger.headers(method);
             // The beginning of a message of 64 MiB, whose rest does not come.
@@ -54,7 +54,7 @@ class PeerGuardTest {
 
     @Test
     void aStrangersFloodIsDroppedAndTheNodeGoesOn() throws Exception {
-        try (TestPeers node = TestPeers.start("test", "a", addresses, threads);
+        try (TestPeers node = TestPeers.start("guarded", "a", addresses, threads);
                 RawHttp2 stranger = new RawHttp2(node.port())) {
             stranger.headers("/io.meridian.proto.RaftPeer/Exchange");
             byte[] chunk = ByteBuffer.allocate(FRAME_BYTES).putInt(1, 64 << 20).array();
@@ -63,7 +63,7 @@ class PeerGuardTest {
             }
             stranger.awaitEndOfStream();
 
-            try (TestPeers other = TestPeers.start("test", "b", addresses, threads)) {
+            try (TestPeers other = TestPeers.start("guarded", "b", addresses, threads)) {
                 addresses.put("a", "127.0.0.1", node.port());
                 eventually("b is connected to a", () -> other.transport().isReady("a"));
             }
@@ -73,12 +73,12 @@ class PeerGuardTest {
 
     @Test
     void aNodeWithoutTheSecretIsRefused() {
-        PeerIdentity self = PeerIdentity.starting("test", "a", 1, new PeerSecret("a word"), TestPeers.LEVELS);
+        PeerIdentity self = PeerIdentity.starting("guarded", "a", 1, new PeerSecret("a word"), TestPeers.LEVELS);
 
-        assertThat(self.problemWith(PeerIdentity.starting("test", "b", 1, new PeerSecret("a word"), TestPeers.LEVELS)
+        assertThat(self.problemWith(PeerIdentity.starting("guarded", "b", 1, new PeerSecret("a word"), TestPeers.LEVELS)
                         .helloTo("a")))
                 .isEmpty();
-        assertThat(self.problemWith(PeerIdentity.starting("test", "b", 1, PeerSecret.NONE, TestPeers.LEVELS)
+        assertThat(self.problemWith(PeerIdentity.starting("guarded", "b", 1, PeerSecret.NONE, TestPeers.LEVELS)
                         .helloTo("a")))
                 .contains("its peer secret is not this node's");
         assertThat(self.problemWith(self.helloTo("a").toBuilder()
@@ -91,17 +91,17 @@ class PeerGuardTest {
 
     @Test
     void aNodeOfAnotherTopologyIsRefused() {
-        PeerIdentity self = PeerIdentity.starting("test", "a", 1, PeerSecret.NONE, TestPeers.LEVELS);
+        PeerIdentity self = PeerIdentity.starting("guarded", "a", 1, PeerSecret.NONE, TestPeers.LEVELS);
 
-        assertThat(self.problemWith(PeerIdentity.starting("test", "b", 2, PeerSecret.NONE, TestPeers.LEVELS)
+        assertThat(self.problemWith(PeerIdentity.starting("guarded", "b", 2, PeerSecret.NONE, TestPeers.LEVELS)
                         .helloTo("a")))
                 .contains("node 'b' has other regions or nodes in its configuration than this one");
     }
 
     @Test
     void aNodeOfAnotherProtocolVersionIsRefusedOnBothEnds() {
-        PeerIdentity a = PeerIdentity.starting("test", "a", 1, PeerSecret.NONE, TestPeers.LEVELS);
-        PeerIdentity b = PeerIdentity.starting("test", "b", 1, PeerSecret.NONE, TestPeers.LEVELS);
+        PeerIdentity a = PeerIdentity.starting("guarded", "a", 1, PeerSecret.NONE, TestPeers.LEVELS);
+        PeerIdentity b = PeerIdentity.starting("guarded", "b", 1, PeerSecret.NONE, TestPeers.LEVELS);
         assertThat(a.problemWith(b.helloTo("a"))).isEmpty();
         assertThat(b.problemWith(a.welcome(), "a")).isEmpty();
 
@@ -118,11 +118,12 @@ class PeerGuardTest {
 
     @Test
     void aStreamThatBeginsWithAnotherProtocolVersionIsRefused() throws Exception {
-        Hello newer = PeerIdentity.starting("test", "b", 0, PeerSecret.NONE, TestPeers.LEVELS).helloTo("a").toBuilder()
-                .setProtocolVersion(PeerIdentity.PROTOCOL_VERSION + 1)
-                .build();
+        Hello newer =
+                PeerIdentity.starting("guarded", "b", 0, PeerSecret.NONE, TestPeers.LEVELS).helloTo("a").toBuilder()
+                        .setProtocolVersion(PeerIdentity.PROTOCOL_VERSION + 1)
+                        .build();
         try (LoggedLines logged = new LoggedLines(Level.ERROR);
-                TestPeers node = TestPeers.start("test", "a", addresses, threads);
+                TestPeers node = TestPeers.start("guarded", "a", addresses, threads);
                 RawHttp2 peer = new RawHttp2(node.port())) {
             peer.headers("/io.meridian.proto.RaftPeer/Exchange", newer);
 
@@ -136,7 +137,7 @@ class PeerGuardTest {
     @Test
     void aRefusedNodeIsToldOfOnce() throws Exception {
         try (LoggedLines logged = new LoggedLines(Level.ERROR);
-                TestPeers node = TestPeers.start("test", "a", addresses, threads)) {
+                TestPeers node = TestPeers.start("guarded", "a", addresses, threads)) {
             for (int i = 0; i < 3; i++) {
                 try (RawHttp2 stranger = new RawHttp2(node.port())) {
                     stranger.headers("/io.meridian.proto.RaftPeer/Exchange");
