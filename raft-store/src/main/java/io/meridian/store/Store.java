@@ -469,8 +469,8 @@ public final class Store implements AutoCloseable {
             isDiskLow = disk.isLow();
             LOG.warn(
                     isDiskLow
-                            ? "no space left in {}: the groups that this node leads take no writes until there is some"
-                                    + " again"
+                            ? "no space left in {} but a reserve of " + (tuning().freeBytesMin() >> 20)
+                                    + " MiB at most: the groups that this node leads take no writes until there is more"
                             : "there is space again in {}: the groups that this node leads take writes",
                     options.directory());
         }
