@@ -50,22 +50,26 @@ final class CertsCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "NAME",
             split = ",",
-            description = "Names or addresses at which clients reach the nodes, besides those in the configuration")
+            description = "Names or addresses at which clients reach the nodes, besides those in the configuration"
+                    + " (default: those that were last given)")
     private List<String> hosts = List.of();
 
     @Override
     public Integer call() throws StartException {
         NodeHosts nodes = option.hosts();
         Path folder = chosen != null ? chosen.toAbsolutePath() : folderBeside(option.file());
+        PrintWriter out = spec.commandLine().getOut();
         try {
             Authority authority = Authority.in(folder, nodes.cluster());
+            List<String> common = authority.commonHosts(hosts);
             for (Map.Entry<String, Set<String>> node : nodes.ofNodes().entrySet()) {
-                authority.certify(node.getKey(), reached(node.getValue()));
+                Set<String> names = reached(node.getValue(), common);
+                authority.certify(node.getKey(), names);
+                out.println("Node " + node.getKey() + " has a new certificate for " + String.join(", ", names));
             }
         } catch (IOException failed) {
             throw new StartException(ExitCode.IO, FileTrouble.text(failed), failed);
         }
-        PrintWriter out = spec.commandLine().getOut();
         out.println("The certificates are in " + folder + ", and the configuration of all nodes says:");
         out.println("tls:");
         out.println("  folder: " + (chosen != null ? folder : FOLDER));
@@ -79,9 +83,9 @@ final class CertsCommand implements Callable<Integer> {
         return configuration.toAbsolutePath().resolveSibling(FOLDER);
     }
 
-    private Set<String> reached(Set<String> configured) {
+    private static Set<String> reached(Set<String> configured, List<String> common) {
         Set<String> all = new LinkedHashSet<>(configured);
-        all.addAll(hosts);
+        all.addAll(common);
         // The names by which a node is reached from its own machine, as when it is tried out.
         all.add("localhost");
         all.add("127.0.0.1");

@@ -12,12 +12,16 @@ import io.meridian.server.demo.DemoSettings;
 import io.meridian.server.demo.WideArea;
 import io.meridian.server.node.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -90,6 +94,27 @@ final class MeridianTest {
         err.getBuffer().setLength(0);
         assertThat(run("config", "check", "--config", file.toString())).isEqualTo(ExitCode.CONFIG);
         assertThat(err.toString()).endsWith("/others/us-1.pem\n");
+    }
+
+    @Test
+    void aRenewalKeepsTheHostsThatWereLastGiven() throws Exception {
+        assertThat(run("certs", "--config", file.toString(), "--host", "one.example.com"))
+                .isZero();
+
+        assertThat(run("certs", "--config", file.toString())).isZero();
+        assertThat(certified()).contains("one.example.com");
+
+        assertThat(run("certs", "--config", file.toString(), "--host", "two.example.com"))
+                .isZero();
+        assertThat(certified()).contains("two.example.com").doesNotContain("one.example.com");
+    }
+
+    private String certified() throws IOException, CertificateException {
+        try (InputStream pem = Files.newInputStream(folder.resolve("certs/us-1.pem"))) {
+            X509Certificate read =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
+            return read.getSubjectAlternativeNames().toString();
+        }
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -48,6 +49,7 @@ public final class Authority {
     /** Clocks of other machines may be behind. */
     private static final Duration BEFORE = Duration.ofHours(1);
 
+    private static final String OWN_FOLDER = "authority";
     private static final int SERIAL_BITS = 120;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -65,7 +67,7 @@ public final class Authority {
     public static Authority in(Path folder, String cluster) throws IOException {
         Path certificateFile = certificateIn(folder);
         // In a folder of its own: whoever takes along all files beside that has what nodes need, and nothing more.
-        Path keyFile = Files.createDirectories(folder.resolve("authority")).resolve("authority-key.pem");
+        Path keyFile = Files.createDirectories(folder.resolve(OWN_FOLDER)).resolve("authority-key.pem");
         if (Files.exists(certificateFile) || Files.exists(keyFile)) {
             PemFiles known = PemFiles.read(certificateFile, keyFile, certificateFile);
             return new Authority(folder, known.chain()[0], known.key());
@@ -88,6 +90,20 @@ public final class Authority {
     /** The file with an authority's certificate, which all may see. */
     public static Path certificateIn(Path folder) {
         return folder.resolve("authority.pem");
+    }
+
+    /**
+     * The names at which clients reach all nodes. They are kept with the authority, so that a renewal drops none.
+     *
+     * @param given take the place of those that were kept; empty to use those again
+     */
+    public List<String> commonHosts(List<String> given) throws IOException {
+        Path file = folder.resolve(OWN_FOLDER).resolve("hosts");
+        if (given.isEmpty()) {
+            return Files.exists(file) ? Files.readAllLines(file) : given;
+        }
+        Files.write(file, given);
+        return given;
     }
 
     /**
