@@ -420,9 +420,12 @@ final class Batcher {
 
     /** Whether the next entry will soon carry the commit index. */
     private boolean isNextAboutToGo() {
-        boolean isAnyQueued = intake.first() != null;
+        Waiting first = intake.first();
+        if (!isAwaitedElsewhere) {
+            return first != null || gathering.isSteady();
+        }
         // Clients of other nodes send nothing before they have the index: an entry would gather for them in vain.
-        return isAwaitedElsewhere ? isAnyQueued && gatheringNanos() == 0 : isAnyQueued || gathering.isSteady();
+        return first != null && !first.isOnlyReads() && canPropose() && gatheringNanos() == 0;
     }
 
     /** Tells all who wait for an entry, which the caller has claimed, that it failed. */

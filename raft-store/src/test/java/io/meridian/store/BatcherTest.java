@@ -233,6 +233,19 @@ final class BatcherTest {
     }
 
     @Test
+    void aForwardedWriteIsPushedWhereTheNextEntryWaitsForItsClient() {
+        Batcher patient = new Batcher(tuning, counters, log, IntakeTest.of(tuning), new Gathering(1_000_000_000));
+        patient.lead(1, null);
+        patient.submit(one.bundle("SET k 1", "SET k 2", "SET k 3"), completion("far", true));
+        patient.submit(other.bundle("SET k 4"), completion("waits"));
+
+        log.apply(0);
+
+        assertThat(sizes()).containsExactly(1);
+        assertThat(log.wasLast).isTrue();
+    }
+
+    @Test
     void whoDoesNotComeIsNotWaitedForWithoutEnd() {
         Batcher patient = new Batcher(tuning, counters, log, IntakeTest.of(tuning), new Gathering(100));
         patient.lead(1, null);
