@@ -186,14 +186,18 @@ final class AppliedState {
     /**
      * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock: for a reader's state.
      */
-    NumberedView view(GroupState state, int database, int number) {
+    private NumberedView view(GroupState state, int database, int number) {
         // Now, and not when the query first needs it: writes that came in time may wait for the lock meanwhile.
-        return whole(state).view(database, number, clock.millis(), seed());
+        long millis = clock.millis();
+        boolean isEntryDue = isApplierWaiting || visibleIndex > appliedIndex;
+        return isEntryDue
+                ? strictView(state, database, number, millis)
+                : whole(state).view(database, number, millis, seed());
     }
 
-    /** A view like {@link #view}'s as of an earlier moment, or of the last entry's if that is later. */
-    NumberedView viewAt(GroupState state, int database, int number, long millis) {
-        return whole(state).view(database, number, millis, seed());
+    /** A view like {@link #view}'s as of a given time, in which only entries settle ends; see {@link GroupState}. */
+    NumberedView strictView(GroupState state, int database, int number, long millis) {
+        return whole(state).strictView(database, number, millis, seed());
     }
 
     /**
@@ -379,7 +383,8 @@ final class AppliedState {
      * entry must be applied whole.
      *
      * <p>These reads see the keys of 250 ms ago. By then all nodes agree which keys had ended, and a session may read
-     * at any of them next.
+     * at any of them next. Reads that have waited longer see those of when they came: an entry that was made since may
+     * keep a key, and not be applied yet.
      *
      * @param raftAppliedIndex counts entries without commands too, as what sessions have seen does
      * @param scripts counts the work of the scripts run here, on top of earlier ones
@@ -390,11 +395,9 @@ final class AppliedState {
             if (failure != null || isTorn || visibleIndex > appliedIndex) {
                 return false;
             }
-            answerReads(
-                    waiting,
-                    Math.max(visibleIndex, raftAppliedIndex),
-                    clock.millis() - GroupState.UNSETTLED_MILLIS / 2,
-                    scripts);
+            long nowMillis = clock.millis();
+            long agoMillis = Math.max(GroupState.UNSETTLED_MILLIS / 2, waiting.waitedMillis());
+            answerReads(waiting, Math.max(visibleIndex, raftAppliedIndex), nowMillis - agoMillis, scripts);
             return true;
         } finally {
             lock.unlockRead(stamp);

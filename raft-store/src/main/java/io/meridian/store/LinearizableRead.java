@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read of the newest state: it waits for a round of {@link ReadIndexes}, then runs.
  *
- * <p>A key that has only just ended by this node's reckoning may not have by that of a later leader, which would show
- * it again. So a query that met one is answered only once an entry has a later moment; it runs again then, as of that
- * moment.
+ * <p>A key that has ended by this node's reckoning may not have by that of a later leader, or be kept by an entry from
+ * before its end that is not committed yet. So a query that met one is answered only once an entry has a later moment;
+ * it runs again then, as of that moment.
  */
 final class LinearizableRead implements ReadIndexes.Read {
     private final State state;

@@ -47,9 +47,8 @@ final class NewestState implements LinearizableRead.State {
     @Override
     public LinearizableRead.Attempt attempt(int database, int number, Query query, long sinceMillis) {
         return state.read(group -> {
-            NumberedView view = sinceMillis == 0
-                    ? state.view(group, database, number)
-                    : state.viewAt(group, database, number, sinceMillis);
+            long millis = sinceMillis == 0 ? clock.millis() : sinceMillis;
+            NumberedView view = state.strictView(group, database, number, millis);
             Reply reply = query.answer(view);
             counters.looked(view);
             long index = progress.visibleIndex();

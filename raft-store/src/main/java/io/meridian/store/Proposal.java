@@ -22,6 +22,7 @@ final class Proposal implements Closure {
         final long bytes;
         // A copy: the bundle's own rises when its origin sends it again, which may be before this sending is answered.
         final int attempt;
+        private final long cameNanos = System.nanoTime();
         // Set by the applier, before the completion is called.
         Reply[] replies = {};
         long incarnation;
@@ -41,6 +42,11 @@ final class Proposal implements Closure {
 
         boolean isOnlyReads() {
             return bundle.writes() == 0;
+        }
+
+        /** For how long the leader has had the bundle, rounded up. */
+        long waitedMillis() {
+            return Math.ceilDiv(System.nanoTime() - cameNanos, 1_000_000L);
         }
 
         /** Hands on the replies that the applier has left here. */

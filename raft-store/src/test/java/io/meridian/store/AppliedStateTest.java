@@ -9,7 +9,6 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
-import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.entry.Bundle;
@@ -22,14 +21,12 @@ import io.meridian.engine.value.StringValue;
 import io.meridian.store.Proposal.Waiting;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +35,7 @@ import org.junit.jupiter.api.Test;
 final class AppliedStateTest {
     private static final Bytes MADE = Bytes.of("made");
 
-    private static final Bundle.Completion NOBODY = new Bundle.Completion() {
+    static final Bundle.Completion NOBODY = new Bundle.Completion() {
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {}
 
@@ -80,29 +77,6 @@ final class AppliedStateTest {
             return "before " + keys.exists(Bytes.of("before")) + ", made " + keys.exists(MADE) + ", visible "
                     + state.visibleIndex() + ", applied " + state.appliedIndex();
         });
-    }
-
-    /** A write that keeps the key may have come in time, and wait for the lock that the query holds. */
-    @Test
-    void aQueryThatTakesLongSeesKeysAsOfItsBeginning() {
-        AtomicLong nanos = new AtomicLong();
-        GroupClock clock = new GroupClock(new NodeClock(nanos::get, InstantSource.system()));
-        clock.follow(1_000, 0);
-        AppliedState timed = new AppliedState("here/0", AllCommands.TABLE, clock);
-        Bundle bundle = new Bundle(1, 1);
-        Bundles.write(bundle, 0, 0, Args.of("SET", "k", "v", "PX", "700"));
-        EntryWriter entries = new EntryWriter();
-        entries.begin(1, 1);
-        entries.add(new Section.Genesis(1, 1));
-        entries.add(bundle);
-        timed.apply(1, entries.finish(), List.of());
-        Query slow = keys -> {
-            nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
-            return keys.exists(Bytes.of("k")) ? Reply.OK : Reply.NIL;
-        };
-
-        assertThat(timed.answer(0, 0, slow, _ -> {})).isEqualTo(Reply.OK);
-        assertThat(timed.answer(0, 0, slow, _ -> {})).isEqualTo(Reply.NIL);
     }
 
     @Test

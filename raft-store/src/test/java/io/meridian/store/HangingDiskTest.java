@@ -22,6 +22,38 @@ final class HangingDiskTest {
     Path directory;
 
     @Test
+    void aKeyThatAWriteKeepsInTimeIsNotReadAsGoneWhileThatWaitsForADisk() throws Exception {
+        try (SmallDisk disk = SmallDisk.mountOnDevice(directory.resolve("b"), 700);
+                StoreCluster cluster = new StoreCluster(directory, List.of("a", "b"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3 * ELECTION_MILLIS));
+            cluster.prefer("a");
+            cluster.startAll();
+            cluster.lead("a");
+            Replica leader = cluster.replica("a");
+            TestClient client = new TestClient();
+            client.run(cluster, "SET k v PX 1500");
+            long longAfterMicros = leader.calendarMicros() + 2_200_000;
+            CompletableFuture<TestClient.Fate> kept;
+            CompletableFuture<Reply> read;
+
+            try (SmallDisk.Hanging _ = disk.hang()) {
+                kept = client.send(leader, "PERSIST k");
+                eventually("its end is long past", () -> leader.calendarMicros() > longAfterMicros);
+                long misses = leader.counters().misses();
+                read = TestClient.readLinearizable(leader, "GET k");
+                eventually(
+                        "it has looked",
+                        () -> read.isDone() || leader.counters().misses() > misses);
+            }
+
+            // On a busy machine the write may have come too late, and the read may have failed.
+            var _ = TestClient.get(kept);
+            Reply lasting = TestClient.newest(cluster.leader(), "GET k");
+            assertThat(TestClient.get(read.exceptionally(_ -> lasting))).isEqualTo(lasting);
+        }
+    }
+
+    @Test
     void aLeaderWhoseDiskHangsHandsOverUntilItWorksAgain() throws Exception {
         try (SmallDisk disk = SmallDisk.mountOnDevice(directory.resolve("a"), 700);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {

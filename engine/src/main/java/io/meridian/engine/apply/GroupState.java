@@ -105,6 +105,15 @@ public final class GroupState {
                 .showingUses();
     }
 
+    /**
+     * The same, but only entries settle a key's end, however long ago it was: one from before the end may be on its
+     * way, and keep the key.
+     */
+    public NumberedView strictView(int database, int number, long nowMillis, long seed) {
+        return keys.view(database, number, Math.max(nowMillis, epochMillis), epochMillis, seed)
+                .showingUses();
+    }
+
     /** A keyspace for one mutation outside of any entry: for tests of commands. */
     public Keyspace keyspace(int database, int number, Moment at) {
         return keys.keyspace(database, number, at.epochMillis(), at.seed());
