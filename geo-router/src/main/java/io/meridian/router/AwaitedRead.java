@@ -200,7 +200,7 @@ final class AwaitedRead {
     }
 
     private void settle() {
-        // By then this replica can tell for sure, in case nobody answers at home.
+        // By then this replica can tell by itself, unless an entry is due; in case nobody answers at home.
         cancel(settled);
         settled = lane.schedulable(this::arrived, GroupState.UNSETTLED_MILLIS);
         if (!isUnsettled) {
