@@ -145,7 +145,8 @@ final class LeaderTransfer {
             return false;
         }
         while (System.nanoTime() - deadline < 0) {
-            if (otherLeads() || node.get().getNodeState() == State.STATE_FOLLOWER) {
+            // JRaft tells this replica last, through the applier: until then it would still be taken for the leader.
+            if (!batcher.isLeading() && (otherLeads() || node.get().getNodeState() == State.STATE_FOLLOWER)) {
                 return true;
             }
             LockSupport.parkNanos(500_000);

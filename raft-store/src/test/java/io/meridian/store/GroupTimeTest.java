@@ -140,8 +140,12 @@ final class GroupTimeTest {
     private void keysEndInTime(StoreCluster cluster) {
         long begun = System.currentTimeMillis();
         long date = begun + LIFE_MILLIS;
+        long index = client.run(
+                        cluster, "SET long v PX 600000", "SET lock me PX " + LIFE_MILLIS, "SET until v PXAT " + date)
+                .index();
         Replica leader = cluster.leader();
-        client.run(cluster, "SET long v PX 600000", "SET lock me PX " + LIFE_MILLIS, "SET until v PXAT " + date);
+        // On a busy machine leadership may move at any time.
+        eventually("who is read has the keys", () -> leader.isServing() && leader.appliedIndex() >= index);
         assertThat(leader.calendarMicros() / 1_000)
                 .isBetween(begun - TOLD_EARLY_MAX, System.currentTimeMillis() + EARLY_MAX);
         long written = System.currentTimeMillis();

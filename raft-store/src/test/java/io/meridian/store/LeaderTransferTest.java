@@ -145,6 +145,43 @@ final class LeaderTransferTest {
         assertThat(preference.isDue(true, 169 * ELECTION)).isTrue();
     }
 
+    /** Its applier is late, as on a busy machine, and that is where JRaft tells it. */
+    @Test
+    void whoHasHandedOverDoesNotSayThatItLeads() throws Exception {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
+            new TestClient().run(cluster, "SET k v");
+            Replica first = cluster.leader();
+            CompletableFuture<Boolean> isHeld = new CompletableFuture<>();
+            CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
+            first.submit(new TestClient().bundle("SET k w"), new Bundle.Completion() {
+                @Override
+                public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
+                    isHeld.complete(true);
+                    goesOn.join();
+                }
+
+                @Override
+                public void failed(Bundle.Outcome outcome, String reason) {
+                    isHeld.complete(false);
+                }
+            });
+            CompletableFuture<Boolean> leadsAfterwards;
+            try {
+                assertThat(TestClient.get(isHeld)).isTrue();
+                leadsAfterwards = CompletableFuture.supplyAsync(
+                        () -> !first.transferLeadership(Optional.empty(), Duration.ofSeconds(60)) || first.isLeader(),
+                        task -> Thread.ofPlatform().daemon().start(task));
+                eventually(
+                        "another leads",
+                        () -> cluster.replicas().stream().anyMatch(other -> other != first && other.isLeader()));
+            } finally {
+                goesOn.complete(true);
+            }
+
+            assertThat(TestClient.get(leadsAfterwards)).isFalse();
+        }
+    }
+
     @Test
     void aLeaderThatWasAskedToHandOverKeepsItWhenTheOtherDoesNotAnswer() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
