@@ -314,5 +314,11 @@ final class RaftMember implements Supplier<Node> {
         public void contradicted(long index) {
             applier.explain(guard.hasBegunAnew());
         }
+
+        @Override
+        public void logFailed(String reason) {
+            // Not left to JRaft: where it only wanted a term, it takes an unreadable entry for one that is not there.
+            applier.stop(reason);
+        }
     }
 }

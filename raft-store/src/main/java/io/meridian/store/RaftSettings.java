@@ -7,63 +7,19 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.transport.PeerTransport;
 import io.meridian.store.transport.TransportNodeOptions;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
-import org.rocksdb.DBOptions;
-import org.rocksdb.RocksDB;
 
-/** Sets up JRaft and its RocksDB: what all replicas of the process share, and what each has. */
+/** Sets up JRaft: what all replicas of the process share, and what each has. */
 final class RaftSettings {
     private static final int MIB = 1 << 20;
 
     static {
-        RocksDB.loadLibrary();
         ProtobufMsgFactory.load();
-        registerRocksDb();
     }
 
     private RaftSettings() {}
-
-    /** JRaft takes these options once a process, before its first replica. */
-    private static void registerRocksDb() {
-        DBOptions database = new DBOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
-                .setMaxOpenFiles(-1)
-                .setKeepLogFileNum(3)
-                // The log of configurations is hardly written: without a bound
-                // its part would keep each old file from being recycled.
-                .setMaxTotalWalSize(32L * MIB)
-                // A recycled file needs no metadata journal commit with each sync: half the tail latency of a flood.
-                .setRecycleLogFileNum(2)
-                .setMaxBackgroundJobs(2)
-                .setStatsDumpPeriodSec(0);
-        ColumnFamilyOptions families = new ColumnFamilyOptions()
-                // 64 MiB memtables, JRaft's default, cost 38 MB for each replica, and stalls of 60 ms when they are
-                // flushed.
-                .setWriteBufferSize(16L * MIB)
-                .setMaxWriteBufferNumber(3)
-                .setMinWriteBufferNumberToMerge(1)
-                .setArenaBlockSize(256 * 1024)
-                .setCompressionType(CompressionType.NO_COMPRESSION)
-                // Only below level 0 are the files of a log that was cut off deleted at once. With 10, JRaft's
-                // default, each replica kept 150 MiB of it; the bytes written are the same.
-                .setLevel0FileNumCompactionTrigger(4)
-                .setLevel0SlowdownWritesTrigger(20)
-                .setLevel0StopWritesTrigger(40)
-                .setMaxBytesForLevelBase(128L * MIB)
-                .setTargetFileSizeBase(16L * MIB);
-        StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, database);
-        StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, families);
-        StorageOptionsFactory.registerRocksDBTableFormatConfig(
-                RocksDBLogStorage.class, new BlockBasedTableConfig().setBlockSize(16 * 1024));
-    }
 
     /** Loads this class, which sets up what all replicas share. */
     static void load() {}

@@ -18,9 +18,7 @@ import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes the storage of JRaft's log, votes and snapshots: mostly JRaft's own classes, with more checks and checksums.
- */
+/** Makes the storage of JRaft's log, votes and snapshots. */
 public final class RaftStorage extends DefaultJRaftServiceFactory {
     private final Owner owner;
     private final @Nullable ReplicaFolder folder;
@@ -50,6 +48,9 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
 
         /** Tells that the leader has sent another entry for an index applied here; the log and the replica stop. */
         default void contradicted(long index) {}
+
+        /** Tells why the log could not be opened, read or written, in words for an operator; on any thread. */
+        default void logFailed(String reason) {}
     }
 
     public RaftStorage() {
@@ -91,7 +92,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         TailLogStorage open = log;
         VoteFile file = votes;
         return Math.max(
-                open == null ? 0 : open.appending().nanos(),
+                open == null ? 0 : open.writing().nanos(),
                 file == null ? 0 : file.recording().nanos());
     }
 
@@ -108,7 +109,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        TailLogStorage created = new TailLogStorage(uri, options) {
+        TailLogStorage created = new TailLogStorage(Path.of(uri)) {
             @Override
             public boolean init(LogStorageOptions opened) {
                 return super.init(opened) && owner.isWhole(getLastLogIndex());
@@ -117,6 +118,12 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
             @Override
             void refused(long index) {
                 owner.contradicted(index);
+            }
+
+            @Override
+            void failed(String reason) {
+                problem = reason;
+                owner.logFailed(reason);
             }
         };
         log = created;

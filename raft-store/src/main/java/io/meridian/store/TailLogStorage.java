@@ -1,24 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import io.meridian.store.files.DiskWrite;
+import io.meridian.store.files.FileTrouble;
+import io.meridian.store.log.LogRecord;
+import io.meridian.store.log.SegmentLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's log in RocksDB, with its last entries kept in memory.
+ * A {@link SegmentLog} as JRaft's log, with its last entries kept in memory.
  *
  * <p>JRaft asks for the term of the last entries with each heartbeat and each read index, on both ends, and drops an
- * entry from memory as soon as it is applied: without this it reads the whole entry back from RocksDB each time, 64 MiB
- * if need be.
+ * entry from memory as soon as it is applied: without this it reads the whole entry back from the disk each time, 64
+ * MiB if need be.
  */
-class TailLogStorage extends RocksDBLogStorage {
+class TailLogStorage implements LogStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(TailLogStorage.class);
     private static final int ENTRIES_MAX = 64;
     /** The most bytes kept, not counting the very last entry. */
     private static final long BYTES_MAX = 2 << 20;
@@ -28,23 +38,26 @@ class TailLogStorage extends RocksDBLogStorage {
     private long first = 1;
     private long last;
     private long bytes;
-    // The last entry read from RocksDB: after a restart that is where the log ends. Guarded as well.
+    // The last entry read from the disk: after a restart that is where the log ends. Guarded as well.
     private @Nullable LogEntry lastRead;
     private long changes;
 
-    private final DiskWrite appending = new DiskWrite();
+    private final DiskWrite writing = new DiskWrite();
     // The last entry that is synced; its term is 0 from a cut until the next entry.
     private volatile LogId durable = new LogId();
     // The index where the log ends; for the thread that writes it.
     private long end;
 
-    static {
-        // The first log that is opened settles RocksDB's options for the whole process.
-        RaftSettings.load();
+    private final Path folder;
+    // Null until it is opened.
+    private volatile @Nullable SegmentLog log;
+
+    private interface Change {
+        void of(SegmentLog log) throws IOException;
     }
 
-    TailLogStorage(String path, RaftOptions options) {
-        super(path, options);
+    TailLogStorage(Path folder) {
+        this.folder = folder;
     }
 
     /** The last index that was written and synced since the log was opened; 0 for none. */
@@ -65,16 +78,68 @@ class TailLogStorage extends RocksDBLogStorage {
                 : 0;
     }
 
-    /** The write that appends entries. */
-    DiskWrite appending() {
-        return appending;
+    /** The write that changes the log. */
+    DiskWrite writing() {
+        return writing;
     }
 
     @Override
     public boolean init(LogStorageOptions options) {
-        boolean isOpen = super.init(options);
-        end = isOpen ? getLastLogIndex() : 0;
-        return isOpen;
+        try {
+            EarlierLog.takeOver(folder);
+            log = SegmentLog.open(folder, record -> {
+                LogEntry entry = LogEntries.entryOf(record);
+                if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
+                    options.getConfigurationManager().add(LogEntries.membersOf(entry));
+                }
+            });
+        } catch (IOException unusable) {
+            failed("its log cannot be opened: " + FileTrouble.text(unusable));
+            return false;
+        }
+        end = getLastLogIndex();
+        return true;
+    }
+
+    @Override
+    public void shutdown() {
+        SegmentLog open = log;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (IOException failed) {
+                LOG.warn("the log in {} was not closed properly: {}", folder, FileTrouble.text(failed));
+            }
+        }
+    }
+
+    private SegmentLog log() {
+        return Objects.requireNonNull(log, "the log is not open");
+    }
+
+    @Override
+    public long getFirstLogIndex() {
+        return log().firstIndex();
+    }
+
+    /** 0 for an empty log, wherever it is to begin: JRaft learns that from the snapshot. */
+    @Override
+    public long getLastLogIndex() {
+        long lastIndex = log().lastIndex();
+        return lastIndex < log().firstIndex() ? 0 : lastIndex;
+    }
+
+    // JRaft has deprecated it, but still asks for it.
+    @SuppressWarnings("deprecation")
+    @Override
+    public long getTerm(long index) {
+        LogEntry entry = getEntry(index);
+        return entry == null ? 0 : entry.getId().getTerm();
+    }
+
+    /** Called, on any thread, with why the log could not be read or written; JRaft then stops the replica. */
+    void failed(String reason) {
+        LOG.error("the replica in {}: {}", folder.getParent(), reason);
     }
 
     /** Called when entries came in the place of others that were not cut off, from this index on; none is written. */
@@ -93,7 +158,7 @@ class TailLogStorage extends RocksDBLogStorage {
             }
             changesBefore = changes;
         }
-        LogEntry read = super.getEntry(index);
+        LogEntry read = read(index);
         synchronized (tail) {
             // If the log has changed, the entry may have been cut off meanwhile, and replaced.
             if (changes == changesBefore) {
@@ -101,6 +166,17 @@ class TailLogStorage extends RocksDBLogStorage {
             }
         }
         return read;
+    }
+
+    /** Reads an entry from the disk; null where the log does not have it, or it is damaged. */
+    @Nullable
+    LogEntry read(long index) {
+        try {
+            return log().read(index).map(LogEntries::entryOf).orElse(null);
+        } catch (IOException unreadable) {
+            failed("its log cannot be read: " + FileTrouble.text(unreadable));
+            return null;
+        }
     }
 
     @Override
@@ -115,13 +191,27 @@ class TailLogStorage extends RocksDBLogStorage {
             refused(entries.getFirst().getId().getIndex());
             return 0;
         }
-        appending.begin();
+        List<LogRecord> records = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            records.add(LogEntries.recordOf(entry));
+        }
+        if (!change(files -> files.append(records))) {
+            return 0;
+        }
+        keep(entries);
+        return entries.size();
+    }
+
+    private boolean change(Change change) {
+        writing.begin();
         try {
-            int appended = super.appendEntries(entries);
-            keep(entries.subList(0, appended));
-            return appended;
+            change.of(log());
+            return true;
+        } catch (IOException unwritable) {
+            failed("its log cannot be written: " + FileTrouble.text(unwritable));
+            return false;
         } finally {
-            appending.end();
+            writing.end();
         }
     }
 
@@ -188,26 +278,25 @@ class TailLogStorage extends RocksDBLogStorage {
     }
 
     @Override
-    public boolean truncateSuffix(long lastIndexKept) {
-        forgetFrom(lastIndexKept + 1);
-        boolean done = super.truncateSuffix(lastIndexKept);
-        forgetFrom(lastIndexKept + 1);
-        return done;
+    public boolean truncatePrefix(long firstIndexKept) {
+        return change(files -> files.cutBefore(firstIndexKept));
     }
 
-    /**
-     * Drops all entries, after a snapshot that the log does not agree with.
-     *
-     * <p>JRaft's own way deletes the log's files and writes an entry of term 0 into new ones. A replica that crashes
-     * before they are there has lost its log. One that starts again afterwards takes that entry for its last, and votes
-     * for a candidate that lacks entries it has. Here each step leaves a log that the snapshot continues.
-     */
+    @Override
+    public boolean truncateSuffix(long lastIndexKept) {
+        return cut(lastIndexKept + 1, files -> files.cutAfter(lastIndexKept));
+    }
+
+    /** Drops all entries, after a snapshot that the log does not agree with. */
     @Override
     public boolean reset(long nextLogIndex) {
-        forgetFrom(nextLogIndex);
-        // All entries, also those that were cut off at the beginning and are not deleted yet.
-        boolean done = (getLastLogIndex() == 0 || super.truncateSuffix(0)) && truncatePrefix(nextLogIndex);
-        forgetFrom(nextLogIndex);
-        return done;
+        return cut(nextLogIndex, files -> files.reset(nextLogIndex));
+    }
+
+    private boolean cut(long next, Change change) {
+        forgetFrom(next);
+        boolean isDone = change(change);
+        forgetFrom(next);
+        return isDone;
     }
 }

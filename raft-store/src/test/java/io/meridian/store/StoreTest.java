@@ -107,12 +107,13 @@ final class StoreTest {
             Eventually.eventually("the other group has a leader", before::isLeader);
             TestClient.untilApplied(() -> before, new TestClient().bundle("SET k there"));
             cluster.stop("a");
-            Files.writeString(cluster.groupDirectoryOf("a").resolve("log").resolve("CURRENT"), "nonsense\n");
+            Files.writeString(cluster.groupDirectoryOf("a").resolve("log").resolve("segments"), "nonsense\n");
 
             try (StoreCluster.Opened node = cluster.open("a")) {
                 assertThatThrownBy(() -> node.store().start(here))
                         .isInstanceOf(StoreException.class)
-                        .hasMessageContaining("does not start");
+                        .hasMessageContaining("does not start")
+                        .hasMessageContaining("segments is damaged");
                 Replica after = node.store().start(there);
 
                 Eventually.eventually("the other group has a leader", after::isLeader);
@@ -159,7 +160,7 @@ final class StoreTest {
             Eventually.eventually(
                     "it remembers how far it was", () -> read(floor).contains("index=" + index));
             cluster.stop("a");
-            // As if a damaged record had made RocksDB drop what follows it.
+            // As if the disk had damaged the last append, which then looks torn.
             new IdentityFile(cluster.groupDirectoryOf("a"), "floor").write(Map.of("index", Long.toString(index + 5)));
 
             assertThatThrownBy(() -> cluster.start("a"))

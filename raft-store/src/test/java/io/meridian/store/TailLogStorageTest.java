@@ -3,7 +3,6 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -11,14 +10,10 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.util.Describer;
 import io.meridian.engine.Reply;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,8 +26,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongUnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A log with its tail in memory reads as a plain list would, whatever was cut off and replaced before. */
 final class TailLogStorageTest {
     private static final int STEPS = 800;
-    private static final Pattern SYNCED = Pattern.compile("rocksdb\\.wal\\.synced COUNT : (\\d+)");
 
     @TempDir
     Path directory;
@@ -62,7 +54,7 @@ final class TailLogStorageTest {
     /** A floor that counted them would make a start after a crash take the leader's entries for another history. */
     @Test
     void entriesThatAreAboutToBeReplacedDoNotLast() {
-        TailLogStorage log = open(directory, new RaftOptions());
+        TailLogStorage log = open(directory);
         try {
             assertThat(log.appendEntries(List.of(entry(1, 1, 100), entry(2, 1, 100))))
                     .isEqualTo(2);
@@ -81,15 +73,16 @@ final class TailLogStorageTest {
     /** The read has the old value in its hands when the entry is cut off. */
     @Test
     void whatWasReadJustBeforeItWasCutOffIsNotKept() {
-        RaftOptions options = new RaftOptions();
-        TailLogStorage before = open(directory, options);
+        TailLogStorage before = open(directory);
         assertThat(before.appendEntries(List.of(entry(1, 1, 100), entry(2, 1, 100))))
                 .isEqualTo(2);
         before.shutdown();
         AtomicBoolean isDue = new AtomicBoolean(true);
-        TailLogStorage log = opened(new TailLogStorage(directory.resolve("log").toString(), options) {
+        TailLogStorage log = opened(new TailLogStorage(directory.resolve("log")) {
             @Override
-            protected byte[] onDataGet(long index, byte[] value) {
+            @Nullable
+            LogEntry read(long index) {
+                LogEntry value = super.read(index);
                 if (index == 2 && isDue.getAndSet(false)) {
                     assertThat(truncateSuffix(1)).isTrue();
                 }
@@ -106,7 +99,7 @@ final class TailLogStorageTest {
 
     /** As when the replica has a snapshot whose last entry is not the one in its log. */
     @Test
-    void aReplicaThatCrashedWhileItsLogWasBegunAnewStartsFromItsSnapshot() throws Exception {
+    void aReplicaWhoseLogWasBegunAnewStartsFromItsSnapshot() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
             cluster.startAll();
             new TestClient().run(cluster, "SET k v");
@@ -120,19 +113,9 @@ final class TailLogStorageTest {
             long next = ReplicaFolder.open(group, StoreCluster.CLUSTER, "a", StoreCluster.GROUP, List.of("a"))
                             .newestSnapshot()
                     + 1;
-            TailLogStorage log = opened(new TailLogStorage(group.resolve("log").toString(), new RaftOptions()) {
-                @Override
-                protected void onReset(long nextLogIndex) {
-                    throw new IllegalStateException("crashed");
-                }
+            TailLogStorage log = open(group);
 
-                @Override
-                public boolean truncatePrefix(long firstIndexKept) {
-                    throw new IllegalStateException("crashed");
-                }
-            });
-
-            assertThatThrownBy(() -> log.reset(next)).hasMessage("crashed");
+            assertThat(log.reset(next)).isTrue();
             log.shutdown();
 
             cluster.startAll();
@@ -148,45 +131,8 @@ final class TailLogStorageTest {
         }
     }
 
-    @Test
-    void eachAppendOfAReplicasLogIsSynced() {
-        RaftOptions options = RaftSettings.raftOptions(StoreTuning.of(1_000, StoreCluster.cadence(1 << 20)));
-        options.setOpenStatistics(true);
-        TailLogStorage log = open(directory, options);
-        long before = synced(log);
-
-        for (int i = 1; i <= 5; i++) {
-            assertThat(log.appendEntries(List.of(entry(2L * i - 1, 1, 100), entry(2L * i, 1, 100))))
-                    .isEqualTo(2);
-        }
-
-        assertThat(synced(log) - before).isEqualTo(5);
-        assertThat(log.durableIndex()).isEqualTo(10);
-        log.shutdown();
-    }
-
-    @Test
-    void aRunningReplicaSyncsItsLogAndItsVotes() throws Exception {
-        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
-            cluster.startAll();
-
-            RaftOptions options = cluster.leader().raft().getRaftOptions();
-
-            assertThat(options.isSync()).isTrue();
-            assertThat(options.isSyncMeta()).isTrue();
-        }
-    }
-
-    private static long synced(TailLogStorage log) {
-        StringWriter text = new StringWriter();
-        log.describe(new Describer.DefaultPrinter(new PrintWriter(text)));
-        Matcher count = SYNCED.matcher(text.toString());
-        assertThat(count.find()).isTrue();
-        return Long.parseLong(count.group(1));
-    }
-
-    private static TailLogStorage open(Path directory, RaftOptions options) {
-        return opened(new TailLogStorage(directory.resolve("log").toString(), options));
+    private static TailLogStorage open(Path directory) {
+        return opened(new TailLogStorage(directory.resolve("log")));
     }
 
     private static TailLogStorage opened(TailLogStorage log) {
@@ -225,32 +171,19 @@ final class TailLogStorageTest {
         final ReadWriteLock opening = new ReentrantReadWriteLock();
         private final Path directory;
         private final Random random;
-        private final RaftOptions options = new RaftOptions();
         private final List<String> model = new ArrayList<>();
         private long first = 1;
         private long term = 1;
         private volatile TailLogStorage log;
 
         Pair(Path directory, Random random) {
-            options.setSync(false);
-            options.setOpenStatistics(false);
             this.directory = directory;
             this.random = random;
-            this.log = open();
+            this.log = open(directory);
         }
 
         TailLogStorage log() {
             return log;
-        }
-
-        /** One that reads what is about to be cut off, at the latest moment. */
-        private TailLogStorage open() {
-            return opened(new TailLogStorage(directory.resolve("log").toString(), options) {
-                @Override
-                protected void onTruncateSuffix(long lastIndexKept) {
-                    var _ = getEntry(lastIndexKept + 1);
-                }
-            });
         }
 
         private long last() {
@@ -308,7 +241,7 @@ final class TailLogStorageTest {
             opening.writeLock().lock();
             try {
                 log.shutdown();
-                log = open();
+                log = open(directory);
                 assertThat(log.durableIndex()).isZero();
             } finally {
                 opening.writeLock().unlock();

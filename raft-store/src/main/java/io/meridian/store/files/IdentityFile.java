@@ -118,7 +118,7 @@ public final class IdentityFile {
     }
 
     /** Makes the names in a directory durable. */
-    private static void syncDirectory(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

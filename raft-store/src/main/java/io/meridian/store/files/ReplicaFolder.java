@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
+import io.meridian.store.log.SegmentLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ import java.util.TreeMap;
  * that of a new replica, which therefore takes no part before all others remember it: see {@link Standing}.
  */
 public final class ReplicaFolder {
+    /** The file that a log's folder has in the place of {@link SegmentLog#MANIFEST} where an earlier version wrote it. */
+    public static final String EARLIER_LOG = "CURRENT";
+
     private static final String CLUSTER = "cluster";
     private static final String NODE = "node";
     private static final String GROUP = "group";
@@ -99,7 +103,9 @@ public final class ReplicaFolder {
         }
         ReplicaFolder folder = new ReplicaFolder(directory, file, identity, configured);
         if (identity.containsKey(STARTED)) {
-            folder.requirePart(folder.log().resolve("CURRENT"), "log");
+            if (!Files.exists(folder.log().resolve(EARLIER_LOG))) {
+                folder.requirePart(folder.log().resolve(SegmentLog.MANIFEST), "log");
+            }
             folder.requirePart(folder.voteFile(), "record of its vote");
         }
         return folder;
@@ -201,8 +207,8 @@ public final class ReplicaFolder {
 
     /**
      * Remembers an index that is committed, applied and synced here: a log that ends below it when it is opened again
-     * has lost entries that this replica has acknowledged. RocksDB drops, without a word, what follows a damaged
-     * record. A lower index than the one remembered changes nothing: after a start, the applied index begins anew at
+     * has lost entries that this replica has acknowledged. Its last append, if damaged, looks like one that a loss of
+     * power tore. A lower index than the one remembered changes nothing: after a start, the applied index begins anew at
      * the snapshot. For one thread.
      *
      * @param incarnation of the group, as of that index

@@ -37,7 +37,7 @@ final class ReplicaFolderTest {
         // Nobody has voted yet, so the name can be put right.
         ReplicaFolder folder = open("a", "b");
         Files.createDirectories(folder.log());
-        Files.createFile(folder.log().resolve("CURRENT"));
+        Files.createFile(folder.log().resolve("segments"));
         Files.createDirectories(folder.meta());
         Files.createFile(folder.meta().resolve(VoteFile.NAME));
         folder.noteStarted();
@@ -52,7 +52,7 @@ final class ReplicaFolderTest {
     void aDirectoryThatDoesNotSayWhoVotesLearnsIt() throws Exception {
         ReplicaFolder folder = open("a", "b");
         Files.createDirectories(folder.log());
-        Files.createFile(folder.log().resolve("CURRENT"));
+        Files.createFile(folder.log().resolve("segments"));
         Files.createDirectories(folder.meta());
         Files.createFile(folder.meta().resolve(VoteFile.NAME));
         folder.noteStarted();

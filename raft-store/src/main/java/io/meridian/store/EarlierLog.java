@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.log.LogRecord;
+import io.meridian.store.log.SegmentLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes over a log that an earlier version has kept in RocksDB, which is loaded for nothing else.
+ *
+ * <p>As long as RocksDB's file {@code CURRENT} is there, its log counts, and a copy that a crash has left is made anew.
+ * Without that file the copy counts, and earlier versions refuse the replica's directory.
+ */
+final class EarlierLog {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlierLog.class);
+    private static final Pattern OF_ROCKSDB =
+            Pattern.compile("\\d+\\.(log|sst|dbtmp)|(MANIFEST|OPTIONS)-.+|LOG(\\.old\\..+)?|LOCK|IDENTITY");
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private EarlierLog() {}
+
+    /** Does nothing where the folder has no such log. Needs as much space again as that log's entries take. */
+    static void takeOver(Path folder) throws IOException {
+        Path current = folder.resolve(ReplicaFolder.EARLIER_LOG);
+        if (Files.exists(current)) {
+            copy(folder);
+            Files.delete(current);
+            IdentityFile.syncDirectory(folder);
+        }
+        if (Files.exists(folder.resolve(SegmentLog.MANIFEST))) {
+            delete(folder, OF_ROCKSDB.asMatchPredicate());
+        }
+    }
+
+    private static void copy(Path folder) throws IOException {
+        LogStorage earlier = open(folder);
+        try {
+            delete(folder, SegmentLog::isOwnFile);
+            try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
+                copy(earlier, log, folder);
+            } catch (IOException failed) {
+                // Most likely the disk is full: the earlier version must find it no fuller than it left it.
+                delete(folder, SegmentLog::isOwnFile);
+                throw failed;
+            }
+        } finally {
+            earlier.shutdown();
+        }
+    }
+
+    private static void copy(LogStorage earlier, SegmentLog log, Path folder) throws IOException {
+        long first = earlier.getFirstLogIndex();
+        long last = earlier.getLastLogIndex();
+        LOG.info("copies entries {} to {} in {} from the files of an earlier version, once", first, last, folder);
+        log.reset(first);
+        List<LogRecord> batch = new ArrayList<>();
+        long bytes = 0;
+        for (long index = first; index <= last; index++) {
+            LogEntry entry = earlier.getEntry(index);
+            if (entry == null) {
+                throw new IOException("the log of an earlier version in " + folder + " has lost entry " + index);
+            }
+            batch.add(LogEntries.recordOf(entry));
+            bytes += batch.getLast().content().remaining();
+            if (bytes >= BATCH_BYTES || index == last) {
+                log.append(batch);
+                batch.clear();
+                bytes = 0;
+            }
+        }
+    }
+
+    private static LogStorage open(Path folder) throws IOException {
+        RaftOptions raft = new RaftOptions();
+        raft.setOpenStatistics(false);
+        LogStorageOptions options = new LogStorageOptions();
+        options.setGroupId("earlier");
+        options.setConfigurationManager(new ConfigurationManager());
+        options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
+        LogStorage earlier = new RocksDBLogStorage(folder.toString(), raft);
+        if (!earlier.init(options)) {
+            throw new IOException(
+                    "the log of an earlier version in " + folder + " cannot be opened, the lines before say why");
+        }
+        return earlier;
+    }
+
+    private static void delete(Path folder, Predicate<String> names) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.list(folder)) {
+            files = all.filter(file -> names.test(file.getFileName().toString()))
+                    .toList();
+        }
+        for (Path file : files) {
+            Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A replica's log as files on its disk; knows nothing of JRaft. Start at {@code SegmentLog}.
+ *
+ * <pre>
+ * segments                                     the {@code Manifest}: where the log begins, and its segments
+ * 0000000000000000001-5f0c93d1a27be644.entries a {@code Segment}: its first index, and a random number
+ * </pre>
+ */
+@NullMarked
+package io.meridian.store.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * A disk in memory that keeps no more than {@link LogDisk} promises: of what is not synced, any sectors and any changes
+ * of names survive a loss of power, in no order. For one thread.
+ */
+final class PowerLossDisk implements LogDisk {
+    private static final int SECTOR_BYTES = 512;
+
+    private final Random random;
+    private Map<String, Content> shown = new TreeMap<>();
+    private Map<String, Content> lasting = new TreeMap<>();
+    private final List<Consumer<Map<String, Content>>> unsynced = new ArrayList<>();
+    // How many more steps that change something succeed; below zero none does.
+    private long stepsLeft = Long.MAX_VALUE;
+    private int writes;
+    private int tornSectors;
+
+    private static final class Content {
+        byte[] shown = new byte[0];
+        byte[] lasting = shown;
+    }
+
+    /** What a step throws that was the process's last, or that had no space. */
+    static final class Interrupted extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    PowerLossDisk(Random random) {
+        this.random = random;
+    }
+
+    /** After so many steps one is left half done, and all that follow fail. */
+    void failAfter(int steps) {
+        stepsLeft = steps;
+    }
+
+    /** The process starts anew, and sees all that the last one did, synced or not. */
+    void restart() {
+        stepsLeft = Long.MAX_VALUE;
+    }
+
+    /** The machine starts anew. */
+    void losePower() {
+        restart();
+        unsynced.stream().filter(_ -> random.nextBoolean()).forEach(change -> change.accept(lasting));
+        unsynced.clear();
+        lasting.values().forEach(this::tear);
+        shown = new TreeMap<>(lasting);
+    }
+
+    private void tear(Content file) {
+        byte[] left = Arrays.copyOf(file.lasting, random.nextBoolean() ? file.lasting.length : file.shown.length);
+        for (int from = 0; from < left.length; from += SECTOR_BYTES) {
+            int to = from + SECTOR_BYTES;
+            if (Arrays.equals(left, from, to, file.shown, from, to)) {
+                continue;
+            }
+            if (random.nextInt(4) > 0) {
+                System.arraycopy(file.shown, from, left, from, SECTOR_BYTES);
+                continue;
+            }
+            tornSectors++;
+            if (from >= file.lasting.length && random.nextBoolean()) {
+                byte[] ofAnotherFile = new byte[SECTOR_BYTES];
+                random.nextBytes(ofAnotherFile);
+                System.arraycopy(ofAnotherFile, 0, left, from, SECTOR_BYTES);
+            }
+        }
+        file.shown = left;
+        file.lasting = left;
+    }
+
+    int writes() {
+        return writes;
+    }
+
+    int tornSectors() {
+        return tornSectors;
+    }
+
+    /** The bytes of a file that is synced, for a test to read or to damage. */
+    byte[] bytes(String name) throws IOException {
+        return file(name).shown;
+    }
+
+    /** Gives a file other content, behind the log's back. */
+    void replace(String name, byte[] bytes) throws IOException {
+        file(name).shown = bytes;
+        file(name).lasting = bytes;
+    }
+
+    private void step() throws Interrupted {
+        if (stepsLeft-- <= 0) {
+            throw new Interrupted();
+        }
+    }
+
+    private Content file(String name) throws IOException {
+        Content file = shown.get(name);
+        if (file == null) {
+            throw new NoSuchFileException(name);
+        }
+        return file;
+    }
+
+    private void changeNames(Consumer<Map<String, Content>> change) throws Interrupted {
+        step();
+        change.accept(shown);
+        unsynced.add(change);
+    }
+
+    @Override
+    public List<String> names() {
+        return List.copyOf(shown.keySet());
+    }
+
+    @Override
+    public long size(String name) throws IOException {
+        return file(name).shown.length;
+    }
+
+    @Override
+    public void read(String name, long position, byte[] into, int length) throws IOException {
+        if (position + length > size(name)) {
+            throw new EOFException(name);
+        }
+        System.arraycopy(file(name).shown, (int) position, into, 0, length);
+    }
+
+    @Override
+    public Output create(String name) throws IOException {
+        Content file = new Content();
+        changeNames(names -> names.put(name, file));
+        return new Output() {
+            @Override
+            public void write(ByteBuffer blocks, long position) throws IOException {
+                PowerLossDisk.this.write(file, blocks, (int) position);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private void write(Content file, ByteBuffer blocks, int position) throws Interrupted {
+        assertThat(position % BLOCK_BYTES + blocks.remaining() % BLOCK_BYTES)
+                .as("a direct write is of whole blocks")
+                .isZero();
+        assertThat(blocks.alignmentOffset(blocks.position(), BLOCK_BYTES)).isZero();
+        assertThat(position).as("a write leaves no hole").isLessThanOrEqualTo(file.shown.length);
+        if (stepsLeft >= 0) {
+            boolean isInPart = stepsLeft == 0 && random.nextBoolean();
+            int length = isInPart ? random.nextInt(blocks.remaining()) & -BLOCK_BYTES : blocks.remaining();
+            file.shown = Arrays.copyOf(file.shown, Math.max(file.shown.length, position + length));
+            blocks.get(file.shown, position, length);
+        }
+        step();
+        writes++;
+        file.lasting = file.shown;
+    }
+
+    @Override
+    public void sync(String name) throws IOException {
+        step();
+        file(name).lasting = file(name).shown;
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Content file = file(from);
+        changeNames(names -> {
+            names.remove(from);
+            names.put(to, file);
+        });
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        changeNames(names -> names.remove(name));
+    }
+
+    @Override
+    public void syncNames() throws IOException {
+        step();
+        lasting = new TreeMap<>(shown);
+        unsynced.clear();
+    }
+
+    @Override
+    public String path(String name) {
+        return "log/" + name;
+    }
+}

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.log;
+
+import static io.meridian.store.log.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.store.files.SmallDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A log tells what a disk has damaged from what a loss of power has torn, and works on real files. */
+final class SegmentLogTest {
+    private static final int LENGTH = 67;
+    private static final int STORED = RecordHeader.BYTES + LENGTH;
+
+    @TempDir
+    Path directory;
+
+    private final PowerLossDisk disk = new PowerLossDisk(new Random(1));
+
+    private SegmentLog open() throws IOException {
+        return SegmentLog.open(disk, 10 * STORED, Runnable::run, _ -> {});
+    }
+
+    /** Ten in a segment, each by an append of its own. */
+    private SegmentLog filled(int entries) throws IOException {
+        SegmentLog log = open();
+        for (int index = 1; index <= entries; index++) {
+            log.append(List.of(record(index, 1, LENGTH)));
+        }
+        return log;
+    }
+
+    private List<String> segments() {
+        return disk.names().stream()
+                .filter(name -> name.endsWith(Segment.SUFFIX))
+                .toList();
+    }
+
+    @Test
+    void anAppendIsOneWriteHoweverManyEntriesItHas() throws IOException {
+        SegmentLog log = filled(1);
+        int before = disk.writes();
+
+        log.append(List.of(record(2, 1, 5_000), record(3, 1, 0), record(4, 1, 9_000)));
+
+        assertThat(disk.writes() - before).isEqualTo(1);
+    }
+
+    @Test
+    void damageToAnyByteBeforeTheLastAppendIsRefused() throws IOException {
+        filled(14).close();
+
+        for (String name : segments()) {
+            boolean isLast = name.equals(segments().getLast());
+            byte[] bytes = disk.bytes(name);
+            for (int at = 0; at < (isLast ? 3 : 10) * STORED; at++) {
+                bytes[at] ^= 0x10;
+                assertThatThrownBy(this::open)
+                        .hasMessageStartingWith(
+                                "log/" + name + " is damaged: entry " + ((isLast ? 11 : 1) + at / STORED));
+                bytes[at] ^= 0x10;
+            }
+        }
+
+        assertThat(open().lastIndex()).isEqualTo(14);
+    }
+
+    @Test
+    void zerosInTheMiddleAreNotTheEnd() throws IOException {
+        filled(9).close();
+
+        Arrays.fill(disk.bytes(segments().getFirst()), 2 * STORED, 8 * STORED, (byte) 0);
+
+        assertThatThrownBy(this::open).hasMessageContaining("is damaged: entry 3");
+    }
+
+    @Test
+    void aTornLastAppendEndsTheLogAtItsFirstBrokenEntryForGood() throws IOException {
+        filled(2).append(List.of(record(3, 1, LENGTH), record(4, 1, LENGTH), record(5, 1, LENGTH)));
+        disk.bytes(segments().getFirst())[4 * STORED - 1] ^= 1;
+
+        SegmentLog log = open();
+        assertThat(log.lastIndex()).isEqualTo(3);
+        log.append(List.of(record(4, 2, LENGTH)));
+
+        assertThat(Records.all(open())).hasSize(4).endsWith(record(4, 2, LENGTH));
+    }
+
+    /** Else a client could store a value with which a replica does not start after a loss of power. */
+    @Test
+    void aValueThatLooksLikeALaterAppendIsNotTakenForOne() throws IOException {
+        ByteBuffer forged = ByteBuffer.allocate(RecordHeader.BYTES);
+        int offset = STORED + RecordHeader.BYTES;
+        new RecordHeader(0, 3, 1, offset, 0, false).write(forged, 0, offset);
+        filled(1).append(List.of(new LogRecord(2, 1, false, forged)));
+
+        disk.bytes(segments().getFirst())[STORED] ^= 1;
+
+        assertThat(open().lastIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aSegmentThatHasBecomeShorterIsRefused() throws IOException {
+        filled(14).close();
+        String name = segments().getFirst();
+
+        disk.replace(name, Arrays.copyOf(disk.bytes(name), 9 * STORED));
+
+        assertThatThrownBy(this::open).hasMessageContaining("is damaged: entry 10");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aLogThatLacksAnyOfItsFilesIsRefusedAndTheOthersStay(int lost) throws IOException {
+        filled(25).close();
+        assertThat(disk.names()).hasSize(4);
+        String name = disk.names().get(lost);
+
+        disk.delete(name);
+
+        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(name);
+        assertThat(disk.names()).hasSize(3);
+    }
+
+    @Test
+    void aDamagedManifestIsRefused() throws IOException {
+        filled(1).close();
+
+        disk.bytes(SegmentLog.MANIFEST)[19] ^= 2;
+
+        assertThatThrownBy(this::open).hasMessageContaining("log/segments is damaged");
+    }
+
+    @Test
+    void anEntryThatIsDamagedWhileTheLogIsOpenIsNotGiven() throws IOException {
+        SegmentLog log = filled(3);
+
+        disk.bytes(segments().getFirst())[2 * STORED - 1] ^= 1;
+
+        assertThatThrownBy(() -> log.read(2)).hasMessageContaining("is damaged: entry 2");
+        assertThat(log.read(3)).contains(record(3, 1, LENGTH));
+    }
+
+    @Test
+    void entriesThatDoNotContinueTheLogAreRefused() throws IOException {
+        SegmentLog log = filled(2);
+
+        assertThatThrownBy(() -> log.append(List.of(record(3, 1, 1), record(5, 1, 1))))
+                .hasMessage("entry 5 comes in the place of 4");
+
+        assertThat(open().lastIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void filesGoWithTheirLastEntries() throws IOException {
+        SegmentLog log = filled(35);
+
+        log.cutBefore(20);
+        assertThat(segments()).hasSize(3);
+        log.cutAfter(30);
+        assertThat(segments()).hasSize(2);
+        log.cutBefore(31);
+        assertThat(segments()).isEmpty();
+    }
+
+    /** Logs that are on disks now must stay readable. */
+    @Test
+    void theBytesOfAHeaderAndOfAManifestArePinned() throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(RecordHeader.BYTES);
+        new RecordHeader(1, 2, 3, 4, 5, true).write(header, 6, 7);
+        new Manifest(1, List.of(new Manifest.Listed(2, 3, 4))).write(disk);
+
+        assertThat(HexFormat.of().formatHex(header.array()))
+                .isEqualTo("3d22e5a1" + "00000001" + "0000000000000002" + "0000000000000003" + "00000004" + "00000005"
+                        + "01");
+        assertThat(HexFormat.of().formatHex(disk.bytes(SegmentLog.MANIFEST), 0, 44))
+                .isEqualTo("cb8068e2" + "00000001" + "00000001" + "0000000000000001" + "0000000000000002"
+                        + "0000000000000003" + "0000000000000004");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void entriesOfAnySizeComeBackFromRealFiles(boolean isDirect) throws IOException {
+        LogDisk folder = isDirect ? LogFolder.open(directory) : LogFolder.throughPageCache(directory);
+        List<LogRecord> written = new ArrayList<>();
+        try (SegmentLog log = SegmentLog.open(folder, 4 << 20, Runnable::run, _ -> {})) {
+            for (int length : new int[] {0, 4_029, 1, 4_063, 4_064, 70_000, 3, 1 << 20, 5_000_000, 10, 40_000, 2}) {
+                written.add(record(written.size() + 1, 1, length));
+                log.append(List.of(written.getLast()));
+                // What was read before must not hide what is written behind it, in the same block.
+                assertThat(Records.all(log)).isEqualTo(written);
+            }
+        }
+
+        try (SegmentLog log = SegmentLog.open(directory, _ -> {})) {
+            assertThat(Records.all(log)).isEqualTo(written);
+        }
+    }
+
+    /** No loss of power can be had here: the kernel is asked instead how the file was opened. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aWriteToARealFileReturnsOnlyWhenItIsOnTheDisk() throws IOException {
+        int dsync = 0x1000;
+        try (SmallDisk ext4 = SmallDisk.mountOnDevice(directory.resolve("disk"), 32);
+                LogDisk.Output _ = LogFolder.open(ext4.folder()).create("file");
+                Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            Path file = ext4.folder().resolve("file").toRealPath();
+            Path descriptor =
+                    descriptors.filter(link -> leadsTo(link, file)).findFirst().orElseThrow();
+
+            assertThat(Files.readAllLines(Path.of("/proc/self/fdinfo").resolve(descriptor.getFileName())))
+                    .filteredOn(line -> line.startsWith("flags:"))
+                    .singleElement()
+                    .matches(line -> (Integer.parseInt(line.substring(6).strip(), 8) & dsync) != 0);
+        }
+    }
+
+    private static boolean leadsTo(Path link, Path file) {
+        try {
+            return Files.readSymbolicLink(link).equals(file);
+        } catch (IOException closedMeanwhile) {
+            return false;
+        }
+    }
+
+    @Test
+    void aLogOnADiskThatIsFullOpensWithAllThatItTookAndGoesOnWhenThereIsRoom() throws IOException {
+        try (SmallDisk small = SmallDisk.mount(directory.resolve("disk"), 32)) {
+            Path folder = small.folder().resolve("log");
+            small.fill(2 * SmallDisk.MIB);
+            List<LogRecord> taken = new ArrayList<>();
+            try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
+                assertThatThrownBy(() -> {
+                            while (true) {
+                                LogRecord next = record(taken.size() + 1, 1, 50_000);
+                                log.append(List.of(next));
+                                taken.add(next);
+                            }
+                        })
+                        .isInstanceOf(IOException.class);
+            }
+
+            try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
+                assertThat(Records.all(log)).hasSizeGreaterThan(10).isEqualTo(taken);
+                small.free();
+                log.append(List.of(record(taken.size() + 1, 2, 50_000)));
+            }
+        }
+    }
+}
