@@ -86,11 +86,11 @@ public final class JsonReads {
     /** One value for a legacy path, an array for another; for several paths an object of these by path. */
     private static Bytes text(Selection selection, List<JsonPath> paths, JsonText.Layout layout) {
         JsonText text = new JsonText(layout);
-        boolean isLegacy = paths.stream().allMatch(JsonPath::isLegacy);
         if (paths.size() == 1) {
-            write(text, selection, paths.getFirst(), isLegacy);
+            write(text, selection, paths.getFirst(), paths.getFirst().isLegacy());
             return text.take();
         }
+        boolean isLegacy = paths.stream().allMatch(JsonPath::isLegacy);
         TreeSet<Bytes> seen = new TreeSet<>();
         text.begin('{');
         for (JsonPath path : paths) {

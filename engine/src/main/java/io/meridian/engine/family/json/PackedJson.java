@@ -243,11 +243,15 @@ final class PackedJson implements Json {
         }
         int size = size();
         int member = at + HEAD_BYTES;
+        // Names that are as long as each other mostly differ at their ends: one byte spares comparing them.
+        byte last = name.isEmpty() ? 0 : name.at(name.length() - 1);
         for (int i = 0; i < size; i++) {
             int length = Packed.readVarint(array, member);
             int start = member + Packed.varintBytes(length);
             int value = start + length;
-            if (length == name.length() && name.contentEquals(array, start, value)) {
+            if (length == name.length()
+                    && (length == 0 || array[value - 1] == last)
+                    && name.contentEquals(array, start, value)) {
                 return new Member(i, new PackedJson(array, value));
             }
             member = end(array, value);

@@ -109,7 +109,10 @@ final class PathParser {
     }
 
     private static boolean isInName(byte b) {
-        return (b >= '0' && b <= '9') || (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || NAME_SIGNS.indexOf(b) >= 0;
+        return (b >= '0' && b <= '9')
+                || (b >= 'a' && b <= 'z')
+                || (b >= 'A' && b <= 'Z')
+                || (b != '.' && NAME_SIGNS.indexOf(b) >= 0);
     }
 
     private JsonPath.Step name() {
