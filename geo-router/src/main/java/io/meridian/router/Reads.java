@@ -2,6 +2,7 @@
 package io.meridian.router;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.Response;
@@ -12,6 +13,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.router.topology.Consistency;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -339,6 +341,20 @@ final class Reads {
         promises.lastRead()
                 .served(reply, router.region(), router.self(), promises.level(), saw(from), asking.stalenessMillis());
         return reply;
+    }
+
+    /** See {@link RouterSession#expect}. */
+    boolean expect(Iterator<Bytes> keys) {
+        if (readTurn != lane.turn() || session.owed() > 0 || !session.login().isAuthenticated()) {
+            return false;
+        }
+        var _ = session.home()
+                .replica()
+                .read(session.databaseId(), session.client().selected(), view -> {
+                    view.expect(keys);
+                    return Reply.OK;
+                });
+        return true;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.meridian.engine.command.Observed;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -278,6 +279,17 @@ public final class RouterSession implements Session {
      */
     public boolean tookWrite() {
         return writing;
+    }
+
+    /**
+     * Tells which keys the next commands are likely to have, so that they are found sooner. It changes nothing that a
+     * client can see.
+     *
+     * @param keys asked, if at all, before this returns
+     * @return false, and nothing is done, unless the session is reading this node's replica just now
+     */
+    public boolean expect(Iterator<Bytes> keys) {
+        return reads.expect(keys);
     }
 
     private boolean queue(Command command, Args args, ReplySink sink) {

@@ -4,6 +4,7 @@ package io.meridian.resp;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Session.ReplyMode;
+import io.meridian.engine.keyspace.KeysAhead;
 import io.meridian.router.Connection;
 import io.meridian.router.Frontend;
 import io.meridian.router.Lane;
@@ -167,6 +168,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
      */
     private boolean takeCommands() {
         isTaking = true;
+        int expected = 0;
         try {
             while (stage == Stage.OPEN) {
                 if (output().isFull()) {
@@ -177,6 +179,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
                 } else if (take(input.args())) {
                     input.taken();
                     hasTaken = true;
+                    expected = expected > 1 ? expected - 1 : lookAhead();
                 } else {
                     input.putBack();
                     pause();
@@ -191,6 +194,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
             input.skip();
         }
         return !stage.isOver() && stage != Stage.CROWDED;
+    }
+
+    /** Tells the session of the keys of a pipeline's next commands; gives how many commands that is good for. */
+    private int lookAhead() {
+        return input.waitingBytes() > 0 && Objects.requireNonNull(session).expect(input.comingKeys())
+                ? KeysAhead.COUNT
+                : 0;
     }
 
     /** Asks for room for the transaction that is being queued, and for the command that has begun to come. */

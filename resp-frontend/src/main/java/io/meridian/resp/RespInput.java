@@ -2,9 +2,11 @@
 package io.meridian.resp;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.router.RequestRoom;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -136,6 +138,11 @@ final class RespInput {
     void taken() {
         start = decoder.at();
         decoder.restart(start);
+    }
+
+    /** The likely keys of the commands behind the one that was taken; valid until the next one is. */
+    Iterator<Bytes> comingKeys() {
+        return new ComingKeys(array, start, end);
     }
 
     /** Leaves the command to be read again. */

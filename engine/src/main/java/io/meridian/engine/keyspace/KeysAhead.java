@@ -36,7 +36,11 @@ public final class KeysAhead {
 
     /** Whether it is worth it to {@link #add} the keys of a numbered database. */
     public boolean isOfUse(int database, int number) {
-        return keys.at(database, number).table.size() > KEYS_MIN;
+        return isOfUse(keys.at(database, number));
+    }
+
+    static boolean isOfUse(NumberedKeys held) {
+        return held.table.size() > KEYS_MIN;
     }
 
     /** Adds a key; at most {@link #COUNT}. */
@@ -51,7 +55,7 @@ public final class KeysAhead {
     public void fetch() {
         int read = 0;
         for (int i = 0; i < count; i++) {
-            read += java.util.Objects.requireNonNull(segments[i]).tagAtHome(tags[i]);
+            read += java.util.Objects.requireNonNull(segments[i]).touchHome(tags[i]);
         }
         for (int i = 0; i < count; i++) {
             slots[i] = java.util.Objects.requireNonNull(segments[i]).slotOf(tags[i]);

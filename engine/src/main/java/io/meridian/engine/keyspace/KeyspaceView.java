@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.value.Value;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
@@ -63,6 +64,9 @@ public interface KeyspaceView {
 
     /** Has {@link #looksAt} throw beyond some thousands from now on: for a query on a thread that others wait for. */
     void mustBeShort();
+
+    /** Has the memory of keys fetched that are about to be read, where that pays: see {@link KeysAhead}. */
+    void expect(Iterator<Bytes> coming);
 
     /** A number for the n-th random pick: chance for a query, drawn from the entry's seed for a mutation. */
     long draw(long n);

@@ -6,6 +6,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Moment;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.value.Value;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
@@ -144,6 +145,17 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public void mustBeShort() {
         root.mustBeShort = true;
+    }
+
+    @Override
+    public void expect(Iterator<Bytes> coming) {
+        if (KeysAhead.isOfUse(held())) {
+            KeysAhead ahead = keys.ahead();
+            for (int i = 0; i < KeysAhead.COUNT && coming.hasNext(); i++) {
+                ahead.add(database, number, coming.next());
+            }
+            ahead.fetch();
+        }
     }
 
     @Override

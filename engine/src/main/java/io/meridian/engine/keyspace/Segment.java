@@ -87,9 +87,10 @@ final class Segment {
         }
     }
 
-    /** The tag that stands at this one's home, where its slot would be if it were alone. */
-    int tagAtHome(int tag) {
-        return tags[home(tag)];
+    /** Reads what stands at a tag's home, where its slot would be if it were alone: the processor then has it near. */
+    int touchHome(int tag) {
+        int place = home(tag);
+        return tags[place] + uses[place];
     }
 
     /** The first slot with this tag, or what stands in its place. */

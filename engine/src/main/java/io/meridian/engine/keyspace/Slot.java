@@ -22,9 +22,11 @@ final class Slot {
         return slot instanceof byte[] packed ? PackedString.key(packed) : Bytes.of(((Entry) slot).key);
     }
 
-    /** Reads a byte of a slot, so that the processor has it near. */
+    /** Reads both ends of a slot, so that the processor has it near. */
     static int touch(@Nullable Object slot) {
-        return slot instanceof byte[] packed ? packed[0] : slot instanceof Entry entry ? entry.key.length : 0;
+        return slot instanceof byte[] packed
+                ? packed[0] + packed[packed.length - 1]
+                : slot instanceof Entry entry ? entry.key.length : 0;
     }
 
     static boolean hasKey(Object slot, Bytes key) {

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.resp;
+
+import io.meridian.engine.Bytes;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second words of commands that have come and are not decoded yet: most often these are their keys.
+ *
+ * <p>A guess, which judges nothing: it ends at the first command that is not a short array, or is not there wholly.
+ */
+final class ComingKeys implements Iterator<Bytes> {
+    private static final int WORDS_MAX = 8;
+    private static final int DIGITS_MAX = 6;
+
+    private final byte[] array;
+    private final int end;
+    private int at;
+    private @Nullable Bytes found;
+
+    /** @param start where a command begins */
+    ComingKeys(byte[] array, int start, int end) {
+        this.array = array;
+        this.at = start;
+        this.end = end;
+    }
+
+    @Override
+    public boolean hasNext() {
+        if (found == null) {
+            found = nextKey();
+            at = found == null ? end : at;
+        }
+        return found != null;
+    }
+
+    @Override
+    public Bytes next() {
+        Bytes key = hasNext() ? found : null;
+        if (key == null) {
+            throw new NoSuchElementException();
+        }
+        found = null;
+        return key;
+    }
+
+    private @Nullable Bytes nextKey() {
+        int words = number('*');
+        Bytes key = null;
+        for (int word = 0; word < words && words <= WORDS_MAX; word++) {
+            int length = number('$');
+            if (length < 0 || length + 2 > end - at) {
+                return null;
+            }
+            key = word == 1 ? Bytes.of(array, at, length) : key;
+            at += length + 2;
+        }
+        return key;
+    }
+
+    /** Reads a line of a sign and a number; negative where there is none. */
+    private int number(char sign) {
+        if (at >= end || array[at++] != sign) {
+            return -1;
+        }
+        int number = 0;
+        int last = Math.min(end, at + DIGITS_MAX);
+        while (at < last && array[at] >= '0' && array[at] <= '9') {
+            number = 10 * number + array[at++] - '0';
+        }
+        at += 2;
+        return at <= end && array[at - 2] == '\r' ? number : -1;
+    }
+}
