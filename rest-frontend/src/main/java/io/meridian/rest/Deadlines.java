@@ -137,7 +137,8 @@ final class Deadlines extends ChannelDuplexHandler {
 
     /** Notes that the request is whole and being answered: the client is waited for no more. */
     void requestCame() {
-        enter(State.BUSY);
+        // This state has no deadline, so the clock is not asked when it begins.
+        state = State.BUSY;
     }
 
     /** Notes that the client listens: it is looked at less often, because thousands may. */

@@ -4,7 +4,6 @@ package io.meridian.rest;
 import io.meridian.router.LastRead;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -14,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +26,16 @@ final class RestResponses {
     static final AsciiString SYNC_TOKEN = AsciiString.cached("upstash-sync-token");
 
     private static final byte[] CONTINUE = ascii("HTTP/1.1 100 Continue\r\n\r\n");
-    private static final byte[] OK_LINE = ascii("HTTP/1.1 200 OK\r\n");
-    private static final byte[] JSON_TYPE = ascii("content-type: " + RestAnswer.JSON + "\r\n");
     private static final String EXPOSED =
             "upstash-sync-token, meridian-served-by, meridian-consistency, meridian-staleness-ms";
     private static final String ALLOWED = "authorization, content-type, upstash-encoding, upstash-sync-token,"
             + " upstash-response-format, upstash-telemetry-runtime, upstash-telemetry-sdk, upstash-telemetry-platform,"
             + " upstash-telemetry-retry, meridian-consistency, idempotency-key, last-event-id, cache-control, pragma";
-    private static final int COLON_SPACE = ':' << 8 | ' ';
-    private static final int LINE_END = '\r' << 8 | '\n';
+    private static final String LINE_END = "\r\n";
+    private static final Pattern NO_WEIGHT = Pattern.compile("[qQ]=0(\\.0*)?");
     private static final int GZIP_BYTES_MIN = 1024;
     /** Room for the headers of most answers. */
-    private static final int HEADER_BYTES = 512;
+    private static final int HEADER_BYTES = 256;
 
     private RestResponses() {}
 
@@ -84,57 +82,50 @@ final class RestResponses {
     }
 
     /** Writes the fields as lines of HTTP/1.1. */
-    private record Lines(ByteBuf out) implements Fields {
+    private record Lines(StringBuilder out) implements Fields {
         @Override
         public void put(String name, String value) {
-            ByteBufUtil.writeAscii(out, name);
-            out.writeShort(COLON_SPACE);
-            line(out, value);
+            out.append(name).append(": ").append(value).append(LINE_END);
         }
 
         @Override
         public void put(String name, String left, String right) {
-            ByteBufUtil.writeAscii(out, name);
-            out.writeShort(COLON_SPACE);
-            ByteBufUtil.writeAscii(out, left);
-            out.writeByte('/');
-            line(out, right);
+            out.append(name).append(": ").append(left).append('/').append(right).append(LINE_END);
         }
     }
 
     /** The whole response to a request. */
     static ByteBuf written(ByteBufAllocator alloc, RestAnswer answer, RestRequest request, boolean keepAlive) {
         Content content = Content.of(answer, request);
-        byte[] body = content.bytes();
-        boolean isHead = request.method().equals(HttpMethod.HEAD);
-        ByteBuf out = alloc.directBuffer(HEADER_BYTES + (isHead ? 0 : body.length));
-        try {
-            head(out, answer, request, content, keepAlive);
-            return isHead ? out : out.writeBytes(body);
-        } catch (RuntimeException | OutOfMemoryError failed) {
-            out.release();
-            throw failed;
-        }
+        byte[] head = head(answer, request, content, keepAlive);
+        int length = request.method().equals(HttpMethod.HEAD) ? 0 : content.bytes().length;
+        return alloc.directBuffer(head.length + length).writeBytes(head).writeBytes(content.bytes(), 0, length);
     }
 
     /** The head of a response that ends with its connection. */
     static ByteBuf opened(ByteBufAllocator alloc, RestAnswer answer, RestRequest request) {
-        ByteBuf out = alloc.directBuffer(HEADER_BYTES);
-        head(out, answer, request, Content.OPEN, false);
-        return out;
+        byte[] head = head(answer, request, Content.OPEN, false);
+        return alloc.directBuffer(head.length).writeBytes(head);
     }
 
-    private static void head(ByteBuf out, RestAnswer answer, RestRequest request, Content content, boolean keepAlive) {
-        statusLine(out, answer.status());
-        if (answer.contentType().equals(RestAnswer.JSON)) {
-            out.writeBytes(JSON_TYPE);
-        } else if (!answer.contentType().isEmpty()) {
-            ByteBufUtil.writeAscii(out, "content-type: ");
-            line(out, answer.contentType());
+    /** Made as text, which is copied in whole runs: Netty writes text to a direct buffer character by character. */
+    private static byte[] head(RestAnswer answer, RestRequest request, Content content, boolean keepAlive) {
+        StringBuilder out = new StringBuilder(HEADER_BYTES).append("HTTP/1.1 ");
+        out.append(answer.status().code())
+                .append(' ')
+                .append(answer.status().reasonPhrase())
+                .append(LINE_END);
+        Lines lines = new Lines(out);
+        if (!answer.contentType().isEmpty()) {
+            lines.put("content-type", answer.contentType());
         }
-        fields(new Lines(out), answer, request, content);
-        connection(out, request, keepAlive);
-        out.writeShort(LINE_END);
+        fields(lines, answer, request, content);
+        if (!keepAlive) {
+            lines.put("connection", "close");
+        } else if (request.isOld()) {
+            lines.put("connection", "keep-alive");
+        }
+        return ascii(out.append(LINE_END).toString());
     }
 
     /** Puts the fields that are the same in any version of HTTP, but for the content's type. */
@@ -161,28 +152,6 @@ final class RestResponses {
         }
         served(head, answer.read());
         crossOrigin(head, request, content.isZippable);
-    }
-
-    private static void statusLine(ByteBuf out, HttpResponseStatus status) {
-        if (status.code() == 200) {
-            out.writeBytes(OK_LINE);
-        } else {
-            ByteBufUtil.writeAscii(out, "HTTP/1.1 ");
-            line(out, status.code() + " " + status.reasonPhrase());
-        }
-    }
-
-    private static void connection(ByteBuf out, RestRequest request, boolean keepAlive) {
-        if (!keepAlive) {
-            line(out, "connection: close");
-        } else if (request.isOld()) {
-            line(out, "connection: keep-alive");
-        }
-    }
-
-    private static void line(ByteBuf out, String text) {
-        ByteBufUtil.writeAscii(out, text);
-        out.writeShort(LINE_END);
     }
 
     private static void served(Fields head, @Nullable LastRead read) {
@@ -238,7 +207,7 @@ final class RestResponses {
                 String weight =
                         semicolon < 0 ? "" : coding.substring(semicolon + 1).strip();
                 if (name.equalsIgnoreCase("gzip")) {
-                    return !weight.matches("[qQ]=0(\\.0*)?");
+                    return !NO_WEIGHT.matcher(weight).matches();
                 }
             }
         }
