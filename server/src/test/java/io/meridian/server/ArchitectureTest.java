@@ -195,6 +195,24 @@ final class ArchitectureTest {
                 .check(all);
     }
 
+    /** One such call took a twentieth of each REST request that names its level. */
+    @Test
+    void whatServesRequestsCompilesNoPatternForEach() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.meridian.engine..", "io.meridian.router..", "io.meridian.resp..", "io.meridian.rest..")
+                .should()
+                .callMethodWhere(calls(
+                        "a method that compiles a pattern each time",
+                        Set.of(
+                                "java.lang.String.matches",
+                                "java.lang.String.replaceAll",
+                                "java.lang.String.replaceFirst",
+                                "java.util.regex.Pattern.matches")))
+                .check(all);
+    }
+
     @Test
     void oneModuleTouchesEachLibrary() {
         onlyIn("com.alipay.sofa..", "io.meridian.store..");

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public record AclUser(
     private static final Reply.Failure TOO_MUCH =
             new Reply.Failure("ERR a user has at most " + RULES_MAX + " rules, and 64 KiB of them");
 
+    private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
     private static final String NO_DIGEST =
             "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
 
@@ -211,9 +213,14 @@ public record AclUser(
         return selector;
     }
 
+    /** Whether a text is a SHA-256 in small hexadecimal digits. */
+    public static boolean isDigest(String text) {
+        return DIGEST.matcher(text).matches();
+    }
+
     private static String digestIn(Bytes text) {
         String digest = text.toString();
-        if (!digest.matches("[0-9a-f]{64}")) {
+        if (!isDigest(digest)) {
             throw new BadRuleException(NO_DIGEST);
         }
         return digest;

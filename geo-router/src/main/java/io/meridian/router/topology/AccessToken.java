@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record AccessToken(String sha256) {
     public AccessToken {
-        if (!sha256.matches("[0-9a-f]{64}")) {
+        if (!AclUser.isDigest(sha256)) {
             throw new IllegalArgumentException("not a SHA-256 in hexadecimal: 64 digits from 0-9a-f");
         }
     }

@@ -2,6 +2,7 @@
 package io.meridian.router.topology;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The promise for a read: a level, and for {@link Level#BOUNDED} how old a state may be.
@@ -18,6 +19,8 @@ public record Consistency(Level level, long stalenessMillis) {
     public static final Consistency EVENTUAL = new Consistency(Level.EVENTUAL, 0);
     public static final Consistency SESSION = new Consistency(Level.SESSION, 0);
     public static final Consistency LINEARIZABLE = new Consistency(Level.LINEARIZABLE, 0);
+
+    private static final Pattern BOUND = Pattern.compile("bounded=[1-9][0-9]{0,14}");
 
     /** The four promises, each with all that the one before it has. */
     public enum Level {
@@ -44,14 +47,16 @@ public record Consistency(Level level, long stalenessMillis) {
     /** Throws IllegalArgumentException for an unknown level; the case of letters does not matter. */
     public static Consistency parse(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
-        if (lower.matches("bounded=[1-9][0-9]{0,14}")) {
-            return bounded(Long.parseLong(lower.substring(lower.indexOf('=') + 1)));
-        }
         return switch (lower) {
             case "eventual" -> EVENTUAL;
             case "session" -> SESSION;
             case "linearizable" -> LINEARIZABLE;
-            default -> throw new IllegalArgumentException("'" + text + "' is not " + EXPECTED);
+            default -> {
+                if (!BOUND.matcher(lower).matches()) {
+                    throw new IllegalArgumentException("'" + text + "' is not " + EXPECTED);
+                }
+                yield bounded(Long.parseLong(lower.substring(lower.indexOf('=') + 1)));
+            }
         };
     }
 
