@@ -119,7 +119,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- RocksDB: JRaft's log storage. -->
+      <!-- RocksDB: to take over the logs of earlier builds, which JRaft kept in it. -->
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
