@@ -343,15 +343,16 @@ final class Reads {
         return reply;
     }
 
-    /** See {@link RouterSession#expect}. */
-    boolean expect(Iterator<Bytes> keys) {
+    /** See {@link RouterSession#fetchAhead}. */
+    boolean fetchAhead(Iterator<Bytes> keys) {
+        // Only behind a read that was answered here: the next ones likely are, too. It may have logged out since.
         if (readTurn != lane.turn() || session.owed() > 0 || !session.login().isAuthenticated()) {
             return false;
         }
         var _ = session.home()
                 .replica()
                 .read(session.databaseId(), session.client().selected(), view -> {
-                    view.expect(keys);
+                    view.fetchAhead(keys);
                     return Reply.OK;
                 });
         return true;

@@ -286,10 +286,10 @@ public final class RouterSession implements Session {
      * client can see.
      *
      * @param keys asked, if at all, before this returns
-     * @return false, and nothing is done, unless the session is reading this node's replica just now
+     * @return false, and nothing is done, unless this node has answered a read in this turn, and owes no reply
      */
-    public boolean expect(Iterator<Bytes> keys) {
-        return reads.expect(keys);
+    public boolean fetchAhead(Iterator<Bytes> keys) {
+        return reads.fetchAhead(keys);
     }
 
     private boolean queue(Command command, Args args, ReplySink sink) {

@@ -168,7 +168,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
      */
     private boolean takeCommands() {
         isTaking = true;
-        int expected = 0;
+        int fetched = 0;
         try {
             while (stage == Stage.OPEN) {
                 if (output().isFull()) {
@@ -179,7 +179,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
                 } else if (take(input.args())) {
                     input.taken();
                     hasTaken = true;
-                    expected = expected > 1 ? expected - 1 : lookAhead();
+                    if (--fetched <= 0) {
+                        fetched = lookAhead();
+                    }
                 } else {
                     input.putBack();
                     pause();
@@ -198,7 +200,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Tells the session of the keys of a pipeline's next commands; gives how many commands that is good for. */
     private int lookAhead() {
-        return input.waitingBytes() > 0 && Objects.requireNonNull(session).expect(input.comingKeys())
+        return input.waitingBytes() > 0 && Objects.requireNonNull(session).fetchAhead(input.comingKeys())
                 ? KeysAhead.COUNT
                 : 0;
     }

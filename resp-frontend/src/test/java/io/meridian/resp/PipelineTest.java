@@ -36,6 +36,39 @@ class PipelineTest {
         }
     }
 
+    /** With so many keys, those of the next commands are fetched before these are decoded. */
+    @Test
+    void readsOfManyKeysAreAnsweredAsEverAmongOtherCommands() {
+        int keys = 25_000;
+        try (RespFixture resp = RespFixture.open();
+                RawClient client = resp.connect()) {
+            StringBuilder sent = new StringBuilder();
+            StringBuilder expected = new StringBuilder();
+            for (int i = 0; i < keys; i++) {
+                sent.append("SET k")
+                        .append(keys + i)
+                        .append(' ')
+                        .append(keys + i)
+                        .append("\r\n");
+            }
+            client.send(sent.toString()).read("+OK\r\n".length() * keys);
+            sent.setLength(0);
+            for (int i = keys; i < 2 * keys + 100; i++) {
+                sent.append("*2\r\n$3\r\nGET\r\n$6\r\nk").append(i).append("\r\n");
+                expected.append(i < 2 * keys ? "$5\r\n" + i + "\r\n" : "$-1\r\n");
+                if (i % 37 == 0) {
+                    sent.append("PING\r\n*2\r\n$4\r\nECHO\r\n$0\r\n\r\n");
+                    expected.append("+PONG\r\n$0\r\n\r\n");
+                }
+            }
+
+            client.send(sent.toString());
+
+            assertThat(client.read(expected.length()).contentEquals(expected)).isTrue();
+            assertThat(resp.calls("GET")).isEqualTo(keys + 100);
+        }
+    }
+
     @Test
     void manySmallCommandsAreAllAnsweredInTheirOrder() {
         int count = 500_000;

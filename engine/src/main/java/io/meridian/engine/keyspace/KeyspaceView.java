@@ -66,7 +66,7 @@ public interface KeyspaceView {
     void mustBeShort();
 
     /** Has the memory of keys fetched that are about to be read, where that pays: see {@link KeysAhead}. */
-    void expect(Iterator<Bytes> coming);
+    void fetchAhead(Iterator<Bytes> coming);
 
     /** A number for the n-th random pick: chance for a query, drawn from the entry's seed for a mutation. */
     long draw(long n);

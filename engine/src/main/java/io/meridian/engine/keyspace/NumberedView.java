@@ -148,7 +148,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
-    public void expect(Iterator<Bytes> coming) {
+    public void fetchAhead(Iterator<Bytes> coming) {
         if (KeysAhead.isOfUse(held())) {
             KeysAhead ahead = keys.ahead();
             for (int i = 0; i < KeysAhead.COUNT && coming.hasNext(); i++) {

@@ -109,6 +109,7 @@ final class PathParser {
     }
 
     private static boolean isInName(byte b) {
+        // Most names end at a point, which is no sign: that spares the search.
         return (b >= '0' && b <= '9')
                 || (b >= 'a' && b <= 'z')
                 || (b >= 'A' && b <= 'Z')
