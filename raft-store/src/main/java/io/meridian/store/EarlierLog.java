@@ -8,8 +8,8 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import java.io.IOException;
@@ -33,7 +33,10 @@ final class EarlierLog {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierLog.class);
     private static final Pattern OF_ROCKSDB =
             Pattern.compile("\\d+\\.(log|sst|dbtmp)|(MANIFEST|OPTIONS)-.+|LOG(\\.old\\..+)?|LOCK|IDENTITY");
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final int APPEND_BYTES = 1 << 20;
+
+    /** Left to the node's other groups, which may run already. */
+    private static final long SPARE_BYTES = 64 << 20;
 
     private EarlierLog() {}
 
@@ -43,7 +46,7 @@ final class EarlierLog {
         if (Files.exists(current)) {
             copy(folder);
             Files.delete(current);
-            IdentityFile.syncDirectory(folder);
+            Folders.sync(folder);
         }
         if (Files.exists(folder.resolve(SegmentLog.MANIFEST))) {
             delete(folder, OF_ROCKSDB.asMatchPredicate());
@@ -54,6 +57,7 @@ final class EarlierLog {
         LogStorage earlier = open(folder);
         try {
             delete(folder, SegmentLog::isOwnFile);
+            requireRoom(folder);
             try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
                 copy(earlier, log, folder);
             } catch (IOException failed) {
@@ -71,20 +75,31 @@ final class EarlierLog {
         long last = earlier.getLastLogIndex();
         LOG.info("copies entries {} to {} in {} from the files of an earlier version, once", first, last, folder);
         log.reset(first);
-        List<LogRecord> batch = new ArrayList<>();
+        List<LogRecord> records = new ArrayList<>();
         long bytes = 0;
         for (long index = first; index <= last; index++) {
             LogEntry entry = earlier.getEntry(index);
             if (entry == null) {
                 throw new IOException("the log of an earlier version in " + folder + " has lost entry " + index);
             }
-            batch.add(LogEntries.recordOf(entry));
-            bytes += batch.getLast().content().remaining();
-            if (bytes >= BATCH_BYTES || index == last) {
-                log.append(batch);
-                batch.clear();
+            records.add(LogEntryCodec.recordOf(entry));
+            bytes += records.getLast().content().remaining();
+            if (bytes >= APPEND_BYTES || index == last) {
+                log.append(records);
+                records.clear();
                 bytes = 0;
             }
+        }
+    }
+
+    private static void requireRoom(Path folder) throws IOException {
+        long needed = SPARE_BYTES;
+        for (Path file : files(folder, _ -> true)) {
+            needed += file.toFile().length();
+        }
+        if (Files.getFileStore(folder).getUsableSpace() < needed) {
+            throw new IOException("to copy it from the files of an earlier version, " + (needed >> 20)
+                    + " MiB must be free: nothing is damaged, make room and start the node again");
         }
     }
 
@@ -104,13 +119,14 @@ final class EarlierLog {
     }
 
     private static void delete(Path folder, Predicate<String> names) throws IOException {
-        List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) {
-            files = all.filter(file -> names.test(file.getFileName().toString()))
-                    .toList();
-        }
-        for (Path file : files) {
+        for (Path file : files(folder, names)) {
             Files.delete(file);
+        }
+    }
+
+    private static List<Path> files(Path folder, Predicate<String> names) throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> names.test(file.getFileName().toString())).toList();
         }
     }
 }

@@ -12,10 +12,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /** Translates between JRaft's entries and the log's: ours are kept as they are, Raft's own in JRaft's encoding. */
-final class LogEntries {
+final class LogEntryCodec {
     private static final LogEntryV2CodecFactory CODEC = LogEntryV2CodecFactory.getInstance();
 
-    private LogEntries() {}
+    private LogEntryCodec() {}
 
     static LogRecord recordOf(LogEntry entry) {
         boolean isOfRaft = entry.getType() != EntryType.ENTRY_TYPE_DATA;

@@ -317,7 +317,6 @@ final class RaftMember implements Supplier<Node> {
 
         @Override
         public void logFailed(String reason) {
-            // Not left to JRaft: where it only wanted a term, it takes an unreadable entry for one that is not there.
             applier.stop(reason);
         }
     }

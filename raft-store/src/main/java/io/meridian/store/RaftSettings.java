@@ -58,7 +58,6 @@ final class RaftSettings {
 
     static RaftOptions raftOptions(StoreTuning tuning) {
         RaftOptions options = new RaftOptions();
-        options.setSync(true);
         options.setOpenStatistics(false);
         // Candidates spread over half a timeout; JRaft's default of a second would delay each failover by that much.
         options.setMaxElectionDelayMs(tuning.electionTimeoutMillis() / 2);

@@ -3,7 +3,6 @@ package io.meridian.store;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -49,7 +48,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         /** Tells that the leader has sent another entry for an index applied here; the log and the replica stop. */
         default void contradicted(long index) {}
 
-        /** Tells why the log could not be opened, read or written, in words for an operator; on any thread. */
+        /** Tells, on any thread, why the log cannot be opened, read or written: the owner must stop the replica. */
         default void logFailed(String reason) {}
     }
 
@@ -109,23 +108,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        TailLogStorage created = new TailLogStorage(Path.of(uri)) {
-            @Override
-            public boolean init(LogStorageOptions opened) {
-                return super.init(opened) && owner.isWhole(getLastLogIndex());
-            }
-
-            @Override
-            void refused(long index) {
-                owner.contradicted(index);
-            }
-
-            @Override
-            void failed(String reason) {
-                problem = reason;
-                owner.logFailed(reason);
-            }
-        };
+        TailLogStorage created = new TailLogStorage(Path.of(uri), owner);
         log = created;
         return created;
     }

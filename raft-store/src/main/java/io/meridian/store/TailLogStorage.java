@@ -15,49 +15,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A {@link SegmentLog} as JRaft's log, with its last entries kept in memory.
- *
- * <p>JRaft asks for the term of the last entries with each heartbeat and each read index, on both ends, and drops an
- * entry from memory as soon as it is applied: without this it reads the whole entry back from the disk each time, 64
- * MiB if need be.
- */
-class TailLogStorage implements LogStorage {
+/** A {@link SegmentLog} as JRaft's log, behind a {@link LogTail}. One thread changes it, any may read. */
+final class TailLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(TailLogStorage.class);
-    private static final int ENTRIES_MAX = 64;
-    /** The most bytes kept, not counting the very last entry. */
-    private static final long BYTES_MAX = 2 << 20;
 
-    // Entry i is at i modulo the length; all from first to last are there. Guarded by the monitor of the array.
-    private final @Nullable LogEntry[] tail = new @Nullable LogEntry[ENTRIES_MAX];
-    private long first = 1;
-    private long last;
-    private long bytes;
-    // The last entry read from the disk: after a restart that is where the log ends. Guarded as well.
-    private @Nullable LogEntry lastRead;
-    private long changes;
-
+    private final Path folder;
+    private final RaftStorage.Owner owner;
+    private final LogTail tail = new LogTail();
+    private final LongFunction<@Nullable LogEntry> disk = this::read;
     private final DiskWrite writing = new DiskWrite();
     // The last entry that is synced; its term is 0 from a cut until the next entry.
     private volatile LogId durable = new LogId();
     // The index where the log ends; for the thread that writes it.
     private long end;
-
-    private final Path folder;
     // Null until it is opened.
     private volatile @Nullable SegmentLog log;
+    // Once it is closed or has failed, the log is changed no more.
+    private volatile boolean isOver;
 
     private interface Change {
         void of(SegmentLog log) throws IOException;
     }
 
-    TailLogStorage(Path folder) {
+    TailLogStorage(Path folder, RaftStorage.Owner owner) {
         this.folder = folder;
+        this.owner = owner;
     }
 
     /** The last index that was written and synced since the log was opened; 0 for none. */
@@ -88,9 +76,9 @@ class TailLogStorage implements LogStorage {
         try {
             EarlierLog.takeOver(folder);
             log = SegmentLog.open(folder, record -> {
-                LogEntry entry = LogEntries.entryOf(record);
+                LogEntry entry = LogEntryCodec.entryOf(record);
                 if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
-                    options.getConfigurationManager().add(LogEntries.membersOf(entry));
+                    options.getConfigurationManager().add(LogEntryCodec.membersOf(entry));
                 }
             });
         } catch (IOException unusable) {
@@ -98,11 +86,12 @@ class TailLogStorage implements LogStorage {
             return false;
         }
         end = getLastLogIndex();
-        return true;
+        return owner.isWhole(end);
     }
 
     @Override
     public void shutdown() {
+        isOver = true;
         SegmentLog open = log;
         if (open != null) {
             try {
@@ -137,42 +126,25 @@ class TailLogStorage implements LogStorage {
         return entry == null ? 0 : entry.getId().getTerm();
     }
 
-    /** Called, on any thread, with why the log could not be read or written; JRaft then stops the replica. */
-    void failed(String reason) {
-        LOG.error("the replica in {}: {}", folder.getParent(), reason);
+    /**
+     * JRaft takes an entry that cannot be read for one of another term, and goes on to cut the log off there: so nothing
+     * is changed from now on. What it still asks of a log that it has closed fails without a word.
+     */
+    private void failed(String reason) {
+        if (!isOver) {
+            isOver = true;
+            owner.logFailed(reason);
+        }
     }
-
-    /** Called when entries came in the place of others that were not cut off, from this index on; none is written. */
-    void refused(long index) {}
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        long changesBefore;
-        synchronized (tail) {
-            if (index >= first && index <= last) {
-                return tail[(int) (index % ENTRIES_MAX)];
-            }
-            LogEntry known = lastRead;
-            if (known != null && known.getId().getIndex() == index) {
-                return known;
-            }
-            changesBefore = changes;
-        }
-        LogEntry read = read(index);
-        synchronized (tail) {
-            // If the log has changed, the entry may have been cut off meanwhile, and replaced.
-            if (changes == changesBefore) {
-                lastRead = read;
-            }
-        }
-        return read;
+        return tail.get(index, disk);
     }
 
-    /** Reads an entry from the disk; null where the log does not have it, or it is damaged. */
-    @Nullable
-    LogEntry read(long index) {
+    private @Nullable LogEntry read(long index) {
         try {
-            return log().read(index).map(LogEntries::entryOf).orElse(null);
+            return log().read(index).map(LogEntryCodec::entryOf).orElse(null);
         } catch (IOException unreadable) {
             failed("its log cannot be read: " + FileTrouble.text(unreadable));
             return null;
@@ -188,21 +160,28 @@ class TailLogStorage implements LogStorage {
     @Override
     public int appendEntries(List<LogEntry> entries) {
         if (!entries.isEmpty() && entries.getFirst().getId().getIndex() <= end) {
-            refused(entries.getFirst().getId().getIndex());
+            owner.contradicted(entries.getFirst().getId().getIndex());
             return 0;
         }
         List<LogRecord> records = new ArrayList<>(entries.size());
         for (LogEntry entry : entries) {
-            records.add(LogEntries.recordOf(entry));
+            records.add(LogEntryCodec.recordOf(entry));
         }
         if (!change(files -> files.append(records))) {
             return 0;
         }
-        keep(entries);
+        if (!entries.isEmpty()) {
+            durable = entries.getLast().getId();
+            end = durable.getIndex();
+            tail.add(entries);
+        }
         return entries.size();
     }
 
     private boolean change(Change change) {
+        if (isOver) {
+            return false;
+        }
         writing.begin();
         try {
             change.of(log());
@@ -215,66 +194,13 @@ class TailLogStorage implements LogStorage {
         }
     }
 
-    private void keep(List<LogEntry> entries) {
-        if (!entries.isEmpty()) {
-            durable = entries.getLast().getId();
-            end = durable.getIndex();
-        }
-        synchronized (tail) {
-            changed();
-            for (LogEntry entry : entries) {
-                long index = entry.getId().getIndex();
-                if (index != last + 1) {
-                    forgetAll(index);
-                }
-                if (last - first + 1 == ENTRIES_MAX) {
-                    forgetFirst();
-                }
-                last = index;
-                tail[(int) (index % ENTRIES_MAX)] = entry;
-                bytes += sizeOf(entry);
-                while (first < last && bytes - sizeOf(entry) > BYTES_MAX) {
-                    forgetFirst();
-                }
-            }
-        }
-    }
-
     /** Forgets entries from here on: before the log changes, for current readers, and after it, for earlier ones. */
     private void forgetFrom(long next) {
         end = next - 1;
         if (end < durable.getIndex()) {
             durable = new LogId(end, 0);
         }
-        synchronized (tail) {
-            changed();
-            forgetAll(next);
-        }
-    }
-
-    private void changed() {
-        changes++;
-        lastRead = null;
-    }
-
-    private void forgetFirst() {
-        int place = (int) (first++ % ENTRIES_MAX);
-        LogEntry entry = tail[place];
-        tail[place] = null;
-        bytes -= entry == null ? 0 : sizeOf(entry);
-    }
-
-    private void forgetAll(long next) {
-        while (first <= last) {
-            forgetFirst();
-        }
-        first = next;
-        last = next - 1;
-        bytes = 0;
-    }
-
-    private static long sizeOf(LogEntry entry) {
-        return entry.getData() == null ? 0 : entry.getData().remaining();
+        tail.beginAt(next);
     }
 
     @Override

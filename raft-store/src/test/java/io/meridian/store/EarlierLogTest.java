@@ -66,12 +66,12 @@ final class EarlierLogTest {
         writeAsBefore(directory, 5, entries);
         LogStorageOptions options = options();
 
-        TailLogStorage log = new TailLogStorage(directory);
+        TailLogStorage log = ours(directory);
         assertThat(log.init(options)).isTrue();
 
         assertThat(all(log)).isEqualTo(entries);
         assertThat(options.getConfigurationManager().getLastConfiguration().toString())
-                .isEqualTo(LogEntries.membersOf(members).toString())
+                .isEqualTo(LogEntryCodec.membersOf(members).toString())
                 .contains("b:1:7", "far:1");
         log.shutdown();
     }
@@ -79,12 +79,12 @@ final class EarlierLogTest {
     /** After a crash in the middle of the copy, the earlier version may have run again. */
     @Test
     void aCopyDoesNotCountWhileTheEarlierLogIsThere() {
-        LogStorage copy = opened(new TailLogStorage(directory));
+        LogStorage copy = opened(ours(directory));
         copy.appendEntries(entries(1, 3, 10));
         copy.shutdown();
         writeAsBefore(directory, 1, entries(1, 6, 20));
 
-        LogStorage log = opened(new TailLogStorage(directory));
+        LogStorage log = opened(ours(directory));
 
         assertThat(all(log)).isEqualTo(entries(1, 6, 20));
         log.shutdown();
@@ -98,13 +98,14 @@ final class EarlierLogTest {
             writeAsBefore(folder, 1, entries);
             // RocksDB moves its journal into tables when it is opened, which needs room too.
             opened(new RocksDBLogStorage(folder.toString(), new RaftOptions())).shutdown();
-            disk.fill(8 * SmallDisk.MIB);
+            // Enough for the copy, but not for the node's other groups beside it.
+            disk.fill(40 * SmallDisk.MIB);
 
-            assertThat(new TailLogStorage(folder).init(options())).isFalse();
+            assertThat(ours(folder).init(options())).isFalse();
             assertThat(names(folder)).contains("CURRENT").noneMatch(SegmentLog::isOwnFile);
 
             disk.free();
-            LogStorage log = opened(new TailLogStorage(folder));
+            LogStorage log = opened(ours(folder));
             assertThat(all(log)).isEqualTo(entries);
             log.shutdown();
         }
@@ -112,7 +113,7 @@ final class EarlierLogTest {
 
     /** Makes a log's folder what the version before would have left. */
     private static void turnBack(Path folder) throws IOException {
-        LogStorage log = opened(new TailLogStorage(folder));
+        LogStorage log = opened(ours(folder));
         List<LogEntry> entries = all(log);
         log.shutdown();
         for (String name : names(folder)) {
@@ -149,6 +150,10 @@ final class EarlierLogTest {
 
     private static List<String> names(Path folder) {
         return List.of(Objects.requireNonNull(folder.toFile().list()));
+    }
+
+    private static TailLogStorage ours(Path folder) {
+        return new TailLogStorage(folder, new RaftStorage.Owner() {});
     }
 
     private static LogStorage opened(LogStorage log) {

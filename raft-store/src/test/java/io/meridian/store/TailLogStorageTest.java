@@ -13,19 +13,24 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.meridian.engine.Reply;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.files.SmallDisk;
 import io.meridian.store.files.StoreException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +43,8 @@ final class TailLogStorageTest {
 
     @TempDir
     Path directory;
+
+    private final List<String> failures = new CopyOnWriteArrayList<>();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
@@ -73,28 +80,79 @@ final class TailLogStorageTest {
     /** The read has the old value in its hands when the entry is cut off. */
     @Test
     void whatWasReadJustBeforeItWasCutOffIsNotKept() {
+        LogTail tail = new LogTail();
+
+        LogEntry read = tail.get(2, _ -> {
+            tail.beginAt(2);
+            return entry(2, 1, 100);
+        });
+
+        assertThat(text(read)).isEqualTo(text(entry(2, 1, 100)));
+        assertThat(tail.get(2, _ -> null)).isNull();
+    }
+
+    @Test
+    void moreShortEntriesThanTheTailHoldsComeBack() {
+        TailLogStorage log = open(directory);
+        List<LogEntry> entries = LongStream.rangeClosed(1, 2L * LogTail.ENTRIES_MAX + 5)
+                .mapToObj(index -> entry(index, 1, 10))
+                .toList();
+
+        assertThat(log.appendEntries(entries)).isEqualTo(entries.size());
+
+        assertThat(entries)
+                .allMatch(entry -> entry.equals(log.getEntry(entry.getId().getIndex())));
+        log.shutdown();
+    }
+
+    /** JRaft takes such an entry for a conflict, and would cut off acknowledged ones behind it. */
+    @Test
+    void anEntryThatCannotBeReadStopsTheReplicaAndNothingIsCutOff() throws IOException {
         TailLogStorage before = open(directory);
         assertThat(before.appendEntries(List.of(entry(1, 1, 100), entry(2, 1, 100))))
                 .isEqualTo(2);
         before.shutdown();
-        AtomicBoolean isDue = new AtomicBoolean(true);
-        TailLogStorage log = opened(new TailLogStorage(directory.resolve("log")) {
-            @Override
-            @Nullable
-            LogEntry read(long index) {
-                LogEntry value = super.read(index);
-                if (index == 2 && isDue.getAndSet(false)) {
-                    assertThat(truncateSuffix(1)).isTrue();
-                }
-                return value;
-            }
-        });
+        TailLogStorage log = open(directory);
+        Path segment;
+        try (Stream<Path> files = Files.list(directory.resolve("log"))) {
+            segment = files.min(Path::compareTo).orElseThrow();
+        }
+        byte[] whole = Files.readAllBytes(segment);
+        Files.write(segment, new byte[whole.length]);
 
-        assertThat(text(log.getEntry(2))).isEqualTo(text(entry(2, 1, 100)));
+        assertThat(log.getEntry(1)).isNull();
 
-        assertThat(isDue).isFalse();
-        assertThat(log.getEntry(2)).isNull();
+        assertThat(failures).singleElement().asString().contains("its log cannot be read", "is damaged: entry 1");
+        assertThat(log.truncateSuffix(0)).isFalse();
         log.shutdown();
+        Files.write(segment, whole);
+        TailLogStorage again = open(directory);
+        assertThat(again.getLastLogIndex()).isEqualTo(2);
+        again.shutdown();
+    }
+
+    @Test
+    void anAppendThatFindsTheDiskFullStopsTheReplica() throws IOException {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 4)) {
+            TailLogStorage log = open(disk.folder());
+
+            assertThat(log.appendEntry(entry(1, 1, 5 << 20))).isFalse();
+
+            log.shutdown();
+            assertThat(failures).singleElement().asString().startsWith("its log cannot be written: ");
+            assertThat(log.durableIndex()).isZero();
+        }
+    }
+
+    /** JRaft closes its log without waiting for the thread that writes it. */
+    @Test
+    void anAppendAfterTheEndIsNoFailureOfTheDisk() {
+        TailLogStorage log = open(directory);
+        log.shutdown();
+
+        assertThat(log.appendEntry(entry(1, 1, 100))).isFalse();
+
+        assertThat(failures).isEmpty();
     }
 
     /** As when the replica has a snapshot whose last entry is not the one in its log. */
@@ -131,8 +189,13 @@ final class TailLogStorageTest {
         }
     }
 
-    private static TailLogStorage open(Path directory) {
-        return opened(new TailLogStorage(directory.resolve("log")));
+    private TailLogStorage open(Path directory) {
+        return opened(new TailLogStorage(directory.resolve("log"), new RaftStorage.Owner() {
+            @Override
+            public void logFailed(String reason) {
+                failures.add(reason);
+            }
+        }));
     }
 
     private static TailLogStorage opened(TailLogStorage log) {
@@ -166,7 +229,7 @@ final class TailLogStorageTest {
     }
 
     /** A log and the list that it must be equal to. */
-    private static final class Pair implements AutoCloseable {
+    private final class Pair implements AutoCloseable {
         // Held alone while the log is closed and opened again.
         final ReadWriteLock opening = new ReentrantReadWriteLock();
         private final Path directory;
@@ -271,6 +334,7 @@ final class TailLogStorageTest {
         @Override
         public void close() {
             log.shutdown();
+            assertThat(failures).isEmpty();
         }
     }
 

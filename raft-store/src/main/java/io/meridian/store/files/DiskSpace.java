@@ -113,7 +113,7 @@ public final class DiskSpace {
 
     /** Like {@link #hasRoomForEntries}, but as seen at the last look. */
     public boolean hadRoomForEntries(long bytes, boolean isVoter) {
-        // 64 MiB by default: 32 MiB of entries may be on their way to the disk, and a new leader may need some.
+        // 64 MiB by default: 32 MiB of entries may be on their way to the disk, and as much again is a margin.
         return isVoter ? freeBytes - bytes >= freeBytesMin / 4 : hadRoomToLearn(bytes);
     }
 
@@ -128,8 +128,7 @@ public final class DiskSpace {
      * @param bytes that of these entries, with those before them that may not be on the disk yet
      */
     public boolean hadRoomForNewLeader(long bytes) {
-        // 16 MiB by default: for votes, and for the zeros that each group's log writes ahead. Entries count twice, to
-        // leave as much for the leader after this one.
+        // 16 MiB by default: for votes, and for the zeros that each log writes ahead. Twice the entries is a margin.
         return freeBytes - 2 * bytes >= freeBytesMin / 16;
     }
 

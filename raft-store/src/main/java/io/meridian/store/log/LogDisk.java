@@ -12,7 +12,7 @@ import java.util.List;
  * <p>Of a write that a loss of power interrupts, each sector is expected to be either as it was or as it was to be. A
  * name that was made, changed or deleted lasts only after {@link #syncNames}.
  */
-interface LogDisk {
+interface LogDisk extends Closeable {
     /** Writes begin at a multiple of this, in memory as in the file, and are a multiple of it long. */
     int BLOCK_BYTES = 4_096;
 
@@ -42,6 +42,10 @@ interface LogDisk {
     void delete(String name) throws IOException;
 
     void syncNames() throws IOException;
+
+    /** Closes the files that it keeps open. They can still be read. */
+    @Override
+    void close() throws IOException;
 
     /** How an operator knows a file. */
     String path(String name);

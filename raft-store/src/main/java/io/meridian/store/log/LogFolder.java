@@ -2,7 +2,6 @@
 package io.meridian.store.log;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -17,7 +16,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +26,19 @@ import org.slf4j.LoggerFactory;
 /**
  * A log's folder on a real disk.
  *
- * <p>On Linux a write is one system call that goes past the page cache and returns when the disk has it ({@code
- * O_DIRECT | O_DSYNC}). Elsewhere, and on file systems that refuse this, it is a write and a sync. Reads go through the
- * page cache, which reads ahead for a replica that catches up; Linux drops from it what a direct write changes.
+ * <p>On Linux writes go past the page cache ({@code O_DIRECT}), where the file system lets them. Each is followed by a
+ * sync of its own: with {@code O_DSYNC} instead, ext4 before Linux 6.7 may lose the end of a file that has grown. Reads
+ * go through the page cache, which reads ahead for a replica that catches up; Linux drops from it what a write changes.
  */
 final class LogFolder implements LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
 
     private final Path folder;
     private final Optional<OpenOption> direct;
+    // Kept open, so that reads go on while clients have taken all descriptors of the process. Not channels: those are
+    // closed for everybody when one thread is interrupted.
+    private final Map<String, RandomAccessFile> readers = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
 
     private LogFolder(Path folder, Optional<OpenOption> direct) {
         this.folder = folder;
@@ -43,8 +48,7 @@ final class LogFolder implements LogDisk {
     /** Makes the folder where there is none. */
     static LogFolder open(Path folder) throws IOException {
         Files.createDirectories(folder);
-        force(folder.toAbsolutePath().resolve(".."));
-        // On macOS O_DSYNC leaves a write in the drive's cache.
+        Folders.sync(folder.toAbsolutePath().resolve(".."));
         boolean isDirect = System.getProperty("os.name").equals("Linux")
                 && BLOCK_BYTES % Files.getFileStore(folder).getBlockSize() == 0;
         return new LogFolder(folder, isDirect ? directOption() : Optional.empty());
@@ -82,37 +86,74 @@ final class LogFolder implements LogDisk {
 
     @Override
     public void read(String name, long position, byte[] into, int length) throws IOException {
-        // Not by a channel, whose read fails in a thread that is interrupted.
-        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(name).toFile(), "r")) {
-            file.seek(position);
-            file.readFully(into, 0, length);
+        RandomAccessFile file = reader(name);
+        try {
+            synchronized (file) {
+                file.seek(position);
+                file.readFully(into, 0, length);
+            }
+        } finally {
+            if (isClosed) {
+                forget(name);
+            }
+        }
+    }
+
+    private RandomAccessFile reader(String name) throws IOException {
+        RandomAccessFile known = readers.get(name);
+        if (known != null) {
+            return known;
+        }
+        RandomAccessFile opened = new RandomAccessFile(folder.resolve(name).toFile(), "r");
+        known = readers.putIfAbsent(name, opened);
+        if (known == null) {
+            return opened;
+        }
+        opened.close();
+        return known;
+    }
+
+    private void forget(String name) throws IOException {
+        RandomAccessFile file = readers.remove(name);
+        if (file != null) {
+            synchronized (file) {
+                file.close();
+            }
         }
     }
 
     @Override
     public Output create(String name) throws IOException {
-        Path file = folder.resolve(name);
+        FileChannel channel = openToWrite(folder.resolve(name));
+        try {
+            var _ = reader(name);
+        } catch (IOException failed) {
+            channel.close();
+            throw failed;
+        }
+        return new Synced(channel);
+    }
+
+    private FileChannel openToWrite(Path file) throws IOException {
         if (direct.isPresent()) {
             try {
-                return new Synced(FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE, DSYNC, direct.get()), false);
+                return FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE, direct.get());
             } catch (IOException | UnsupportedOperationException refused) {
-                // For any other reason than that, the next try fails as well.
+                // If the cause is not O_DIRECT, the plain open below fails too.
                 LOG.debug("{} cannot be written directly: {}", file, refused.toString());
             }
         }
-        return new Synced(FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE), true);
+        return FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
     }
 
-    private record Synced(FileChannel file, boolean needsSync) implements Output {
+    private record Synced(FileChannel file) implements Output {
         @Override
         public void write(ByteBuffer blocks, long position) throws IOException {
             long at = position;
             while (blocks.hasRemaining()) {
                 at += file.write(blocks, at);
             }
-            if (needsSync) {
-                file.force(false);
-            }
+            file.force(false);
         }
 
         @Override
@@ -123,27 +164,34 @@ final class LogFolder implements LogDisk {
 
     @Override
     public void sync(String name) throws IOException {
-        force(folder.resolve(name));
+        try (FileChannel file = FileChannel.open(folder.resolve(name), READ)) {
+            file.force(false);
+        }
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
         Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        forget(from);
+        forget(to);
     }
 
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(folder.resolve(name));
+        forget(name);
     }
 
     @Override
     public void syncNames() throws IOException {
-        force(folder);
+        Folders.sync(folder);
     }
 
-    private static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, READ)) {
-            channel.force(true);
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        for (String name : readers.keySet()) {
+            forget(name);
         }
     }
 

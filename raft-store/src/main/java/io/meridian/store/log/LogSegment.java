@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * <p>The file is entries, each behind its {@link RecordHeader}, and then zeros, or what a torn write has left. Only one
  * place is remembered for each block's worth of them: short entries take a five-hundredth of their size in memory.
  */
-final class Segment {
+final class LogSegment {
     static final String SUFFIX = ".entries";
 
     private static final int DIGITS = 19;
@@ -26,10 +26,10 @@ final class Segment {
     private int bytes;
 
     /** Entries that are read together: a block's worth at most, or one alone. */
-    record Span(Segment segment, int offset, int length) {}
+    record Span(LogSegment segment, int offset, int length) {}
 
     /** One that has no entries yet. */
-    Segment(long firstIndex, long salt) {
+    LogSegment(long firstIndex, long salt) {
         this.firstIndex = firstIndex;
         this.salt = salt;
         String number = Long.toString(firstIndex);

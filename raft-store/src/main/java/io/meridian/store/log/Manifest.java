@@ -9,6 +9,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Says what of a log's files counts. It is replaced as a whole, so each cut of the log happens in one step.
+ * Unlike a replica's other small files it is written through {@link LogDisk}, where tests can take the power away.
  *
  * <p>The file: a CRC32C of all that follows, the format, the number of segments (four bytes each), the first index, and
  * the three numbers of each segment (eight bytes each); then zeros to the end of a block.

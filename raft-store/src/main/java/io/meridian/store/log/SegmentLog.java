@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log of entries with consecutive indexes, in files that are only ever appended to; see ADR 0048.
+ * A log of entries with consecutive indexes, in files; see ADR 0048.
  *
  * <p>Each change is on the disk when its method returns. Of one that a crash interrupts, a cut has happened wholly or
- * not at all, and an append has left its first entries or none. Nothing is written over: a cut, at either end, replaces
- * the {@link Manifest}, and after a cut or a start the next entry begins a new {@link Segment}.
+ * not at all, and an append has left its first entries or none. No entry is written over with other bytes: a cut, at either end, replaces
+ * the {@link Manifest}, and after a cut or a start the next entry begins a new {@link LogSegment}.
  *
  * <p>Safe for any thread; changes take turns, and reads wait for none. Once a change has failed, all later ones do.
  */
@@ -50,13 +50,13 @@ public final class SegmentLog implements Closeable {
     private boolean takesChanges = true;
 
     /** @param segments in their order; only the last one can be empty */
-    private record Contents(long firstIndex, List<Segment> segments) {
+    private record Contents(long firstIndex, List<LogSegment> segments) {
         long lastIndex() {
             return segments.isEmpty() ? firstIndex - 1 : segments.getLast().lastIndex();
         }
 
         @Nullable
-        Segment segmentOf(long index) {
+        LogSegment segmentOf(long index) {
             if (index < firstIndex || index > lastIndex()) {
                 return null;
             }
@@ -74,7 +74,7 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    private record Loaded(Segment.Span span, ByteBuffer bytes) {}
+    private record Loaded(LogSegment.Span span, ByteBuffer bytes) {}
 
     private interface Change {
         void make() throws IOException;
@@ -98,7 +98,13 @@ public final class SegmentLog implements Closeable {
         // Deleting gigabytes takes a while, and appends must not wait for it.
         Executor remover =
                 task -> Thread.ofPlatform().daemon().name("meridian-store-log").start(task);
-        return open(LogFolder.open(folder), SEGMENT_BYTES, remover, ofRaft);
+        LogDisk disk = LogFolder.open(folder);
+        try {
+            return open(disk, SEGMENT_BYTES, remover, ofRaft);
+        } catch (IOException unusable) {
+            disk.close();
+            throw unusable;
+        }
     }
 
     static SegmentLog open(LogDisk disk, int segmentBytes, Executor remover, Consumer<LogRecord> ofRaft)
@@ -107,7 +113,7 @@ public final class SegmentLog implements Closeable {
         disk.syncNames();
         List<String> names = disk.names();
         Set<String> unlisted = new HashSet<>(names);
-        unlisted.removeIf(name -> !name.endsWith(Segment.SUFFIX));
+        unlisted.removeIf(name -> !name.endsWith(LogSegment.SUFFIX));
         if (!names.contains(MANIFEST)) {
             if (!unlisted.isEmpty()) {
                 throw new IOException(disk.path(MANIFEST) + " is missing, which says what of the log counts");
@@ -115,13 +121,9 @@ public final class SegmentLog implements Closeable {
             new Manifest(1, List.of()).write(disk);
         }
         Manifest manifest = Manifest.read(disk);
-        List<Segment> segments = new ArrayList<>();
+        List<LogSegment> segments = new ArrayList<>();
         for (Manifest.Listed listed : manifest.segments()) {
-            Segment segment = SegmentScan.read(disk, listed, record -> {
-                if (record.index() >= manifest.firstIndex()) {
-                    ofRaft.accept(record);
-                }
-            });
+            LogSegment segment = SegmentScan.read(disk, listed, manifest.firstIndex(), ofRaft);
             if (listed.lastIndex() == Manifest.OPEN) {
                 disk.sync(segment.name());
             }
@@ -136,7 +138,7 @@ public final class SegmentLog implements Closeable {
 
     /** Whether a file of this name in a log's folder is one of the log's own. */
     public static boolean isOwnFile(String name) {
-        return name.startsWith(MANIFEST) || name.endsWith(Segment.SUFFIX);
+        return name.startsWith(MANIFEST) || name.endsWith(LogSegment.SUFFIX);
     }
 
     /** The index of the first entry; in an empty log, that of the next one. */
@@ -155,7 +157,7 @@ public final class SegmentLog implements Closeable {
      * @throws IOException also where it is not as it was written
      */
     public Optional<LogRecord> read(long index) throws IOException {
-        Segment segment = contents.segmentOf(index);
+        LogSegment segment = contents.segmentOf(index);
         if (segment == null) {
             return Optional.empty();
         }
@@ -169,7 +171,7 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    private Loaded load(Segment.Span span) throws IOException {
+    private Loaded load(LogSegment.Span span) throws IOException {
         Loaded last = lastLoaded;
         if (last != null && last.span.equals(span)) {
             return last;
@@ -184,7 +186,7 @@ public final class SegmentLog implements Closeable {
     }
 
     private LogRecord find(long index, Loaded loaded) throws IOException {
-        Segment segment = loaded.span.segment();
+        LogSegment segment = loaded.span.segment();
         ByteBuffer bytes = loaded.bytes;
         int at = 0;
         while (at + RecordHeader.BYTES <= bytes.limit()) {
@@ -230,7 +232,7 @@ public final class SegmentLog implements Closeable {
             return open;
         }
         endSegment();
-        Segment segment = new Segment(lastIndex() + 1, RANDOM.nextLong());
+        LogSegment segment = new LogSegment(lastIndex() + 1, RANDOM.nextLong());
         open = new SegmentWriter(segment, disk.create(segment.name()), buffer);
         writer = open;
         disk.syncNames();
@@ -264,12 +266,12 @@ public final class SegmentLog implements Closeable {
         });
     }
 
-    /** Makes the log these of its entries, and behind them a segment that is to be appended to, if one is given. */
-    private void keep(long firstIndex, long lastIndex, @Nullable Segment open) throws IOException {
-        List<Segment> kept = new ArrayList<>();
+    /** Keeps only the entries from the first index to the last, and lists a new segment behind them if one is given. */
+    private void keep(long firstIndex, long lastIndex, @Nullable LogSegment open) throws IOException {
+        List<LogSegment> kept = new ArrayList<>();
         List<Manifest.Listed> listed = new ArrayList<>();
         List<String> dropped = new ArrayList<>();
-        for (Segment segment : contents.segments) {
+        for (LogSegment segment : contents.segments) {
             long last = Math.min(segment.lastIndex(), lastIndex);
             if (last >= Math.max(segment.firstIndex(), firstIndex)) {
                 kept.add(segment);
@@ -325,5 +327,6 @@ public final class SegmentLog implements Closeable {
         takesChanges = false;
         endSegment();
         removals.join();
+        disk.close();
     }
 }

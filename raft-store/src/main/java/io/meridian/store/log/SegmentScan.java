@@ -9,21 +9,21 @@ import java.util.zip.CRC32C;
 /**
  * Reads a segment's file when its log is opened: checks each entry, and finds where they end.
  *
- * <p>An entry that is not whole is the end only where a loss of power can have left it so: in the last append of the
- * last segment, which nobody was told of. An append begins when the one before is on the disk; so where any header of a
- * later one is found, the entry had been whole, and the disk has damaged it.
+ * <p>An entry that is not whole is the end only where a loss of power can have left it so: in the last segment, with no
+ * later append behind it. An append begins when the one before is on the disk; so where any header of a later one is
+ * found, the entry had been whole, and the disk has damaged it. Damage that reaches to the very end looks like a tear.
  */
 final class SegmentScan {
     private static final int WINDOW_BYTES = 256 << 10;
 
     private final LogDisk disk;
-    private final Segment segment;
+    private final LogSegment segment;
     private final int fileBytes;
     // Has the file from windowOffset on, up to its limit.
     private final ByteBuffer window;
     private int windowOffset;
 
-    private SegmentScan(LogDisk disk, Segment segment) throws IOException {
+    private SegmentScan(LogDisk disk, LogSegment segment) throws IOException {
         this.disk = disk;
         this.segment = segment;
         this.fileBytes = (int) Math.min(disk.size(segment.name()), Integer.MAX_VALUE);
@@ -31,16 +31,18 @@ final class SegmentScan {
     }
 
     /**
+     * @param firstIndex of the log; the content of earlier entries counts no more, and is not looked at
      * @param ofRaft is told each of Raft's own entries
      * @throws IOException also where the file has lost an entry that had been on the disk
      */
-    static Segment read(LogDisk disk, Manifest.Listed listed, Consumer<LogRecord> ofRaft) throws IOException {
-        Segment segment = new Segment(listed.firstIndex(), listed.salt());
+    static LogSegment read(LogDisk disk, Manifest.Listed listed, long firstIndex, Consumer<LogRecord> ofRaft)
+            throws IOException {
+        LogSegment segment = new LogSegment(listed.firstIndex(), listed.salt());
         SegmentScan scan = new SegmentScan(disk, segment);
         boolean isOpen = listed.lastIndex() == Manifest.OPEN;
         boolean isWhole = true;
         while (isWhole && (isOpen || segment.lastIndex() < listed.lastIndex())) {
-            isWhole = scan.next(ofRaft);
+            isWhole = scan.next(segment.lastIndex() + 1 >= firstIndex, ofRaft);
         }
         if (isOpen ? scan.hasLaterAppend() : !isWhole) {
             throw new IOException(disk.path(segment.name()) + " is damaged: entry " + (segment.lastIndex() + 1)
@@ -50,7 +52,7 @@ final class SegmentScan {
     }
 
     /** Notes the next entry in the segment; false where it is not whole. */
-    private boolean next(Consumer<LogRecord> ofRaft) throws IOException {
+    private boolean next(boolean counts, Consumer<LogRecord> ofRaft) throws IOException {
         int offset = segment.bytes();
         int start = offset + RecordHeader.BYTES;
         if (start > fileBytes) {
@@ -62,10 +64,10 @@ final class SegmentScan {
                 || header.index() != segment.lastIndex() + 1
                 || header.length() < 0
                 || header.length() > fileBytes - start
-                || checksum(start, header.length()) != header.checksum()) {
+                || (counts && checksum(start, header.length()) != header.checksum())) {
             return false;
         }
-        if (header.isOfRaft()) {
+        if (counts && header.isOfRaft()) {
             byte[] content = new byte[header.length()];
             disk.read(segment.name(), start, content, content.length);
             ofRaft.accept(new LogRecord(header.index(), header.term(), true, ByteBuffer.wrap(content)));
@@ -86,7 +88,7 @@ final class SegmentScan {
         return (int) sum.getValue();
     }
 
-    /** Whether behind the whole entries there is a header of an append that began after the first one that is not. */
+    /** Whether an append that began after the broken entry has left a header. */
     private boolean hasLaterAppend() throws IOException {
         int end = segment.bytes();
         long lastIndex = segment.lastIndex();

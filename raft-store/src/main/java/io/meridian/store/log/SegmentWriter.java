@@ -25,7 +25,7 @@ final class SegmentWriter implements Closeable {
 
     private static final ByteBuffer ZEROS = LogDisk.allocate(WRITE_BYTES_MAX).asReadOnlyBuffer();
 
-    private final Segment segment;
+    private final LogSegment segment;
     private final LogDisk.Output file;
     private final ByteBuffer header = ByteBuffer.allocate(RecordHeader.BYTES);
     // Up to its position it has the file from bufferOffset on: between appends, what there is of the last block.
@@ -34,7 +34,7 @@ final class SegmentWriter implements Closeable {
     private int fileBytes;
 
     /** @param buffer as {@link #buffer} of the writer before, or {@link #firstBuffer} */
-    SegmentWriter(Segment segment, LogDisk.Output file, ByteBuffer buffer) {
+    SegmentWriter(LogSegment segment, LogDisk.Output file, ByteBuffer buffer) {
         this.segment = segment;
         this.file = file;
         this.buffer = buffer.clear();
@@ -49,7 +49,7 @@ final class SegmentWriter implements Closeable {
         return buffer;
     }
 
-    Segment segment() {
+    LogSegment segment() {
         return segment;
     }
 

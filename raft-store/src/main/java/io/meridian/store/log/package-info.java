@@ -4,7 +4,7 @@
  *
  * <pre>
  * segments                                     the {@code Manifest}: where the log begins, and its segments
- * 0000000000000000001-5f0c93d1a27be644.entries a {@code Segment}: its first index, and a random number
+ * 0000000000000000001-5f0c93d1a27be644.entries a {@code LogSegment}: its first index, and a random number
  * </pre>
  */
 @NullMarked

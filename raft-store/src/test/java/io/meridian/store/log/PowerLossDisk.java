@@ -203,6 +203,9 @@ final class PowerLossDisk implements LogDisk {
     }
 
     @Override
+    public void close() {}
+
+    @Override
     public String path(String name) {
         return "log/" + name;
     }

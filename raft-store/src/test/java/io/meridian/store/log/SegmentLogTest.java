@@ -15,10 +15,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,7 +47,7 @@ final class SegmentLogTest {
 
     private List<String> segments() {
         return disk.names().stream()
-                .filter(name -> name.endsWith(Segment.SUFFIX))
+                .filter(name -> name.endsWith(LogSegment.SUFFIX))
                 .toList();
     }
 
@@ -123,6 +122,26 @@ final class SegmentLogTest {
         disk.replace(name, Arrays.copyOf(disk.bytes(name), 9 * STORED));
 
         assertThatThrownBy(this::open).hasMessageContaining("is damaged: entry 10");
+    }
+
+    /** Nothing in the log tells this from appends that never came: the replica's floor has to. */
+    @Test
+    void theLastSegmentEndsWhereItsFileDoes() throws IOException {
+        filled(14).close();
+        String name = segments().getLast();
+
+        disk.replace(name, Arrays.copyOf(disk.bytes(name), STORED));
+
+        assertThat(open().lastIndex()).isEqualTo(11);
+    }
+
+    @Test
+    void damageToTheContentOfAnEntryThatWasCutOffDoesNoHarm() throws IOException {
+        filled(14).cutBefore(8);
+
+        disk.bytes(segments().getFirst())[7 * STORED - 1] ^= 1;
+
+        assertThat(Records.all(open())).hasSize(7);
     }
 
     @ParameterizedTest
@@ -213,30 +232,39 @@ final class SegmentLogTest {
         }
     }
 
-    /** No loss of power can be had here: the kernel is asked instead how the file was opened. */
+    /** No loss of power can be had here: the JVM is asked instead what it has synced. */
     @Test
-    @EnabledOnOs(OS.LINUX)
-    void aWriteToARealFileReturnsOnlyWhenItIsOnTheDisk() throws IOException {
-        int dsync = 0x1000;
-        try (SmallDisk ext4 = SmallDisk.mountOnDevice(directory.resolve("disk"), 32);
-                LogDisk.Output _ = LogFolder.open(ext4.folder()).create("file");
-                Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            Path file = ext4.folder().resolve("file").toRealPath();
-            Path descriptor =
-                    descriptors.filter(link -> leadsTo(link, file)).findFirst().orElseThrow();
-
-            assertThat(Files.readAllLines(Path.of("/proc/self/fdinfo").resolve(descriptor.getFileName())))
-                    .filteredOn(line -> line.startsWith("flags:"))
-                    .singleElement()
-                    .matches(line -> (Integer.parseInt(line.substring(6).strip(), 8) & dsync) != 0);
+    void realFilesAreSyncedWhereTheSimulatedOnesAre() throws IOException {
+        Path folder = directory.resolve("log");
+        Path recorded = directory.resolve("syncs.jfr");
+        try (LogDisk real = LogFolder.open(folder);
+                LogDisk.Output file = real.create("file");
+                Recording recording = new Recording()) {
+            var _ = recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            file.write(LogDisk.allocate(LogDisk.BLOCK_BYTES), 0);
+            real.syncNames();
+            real.sync("file");
+            recording.stop();
+            recording.dump(recorded);
         }
+
+        assertThat(RecordingFile.readAllEvents(recorded))
+                .extracting(event -> event.getString("path"))
+                .filteredOn(path -> path != null && path.startsWith(folder.toString()))
+                .containsExactlyInAnyOrder(folder + "/file", folder.toString(), folder + "/file");
     }
 
-    private static boolean leadsTo(Path link, Path file) {
-        try {
-            return Files.readSymbolicLink(link).equals(file);
-        } catch (IOException closedMeanwhile) {
-            return false;
+    /** As when clients have taken all descriptors of the process. */
+    @Test
+    void aReadOpensNoFile() throws IOException {
+        Path folder = directory.resolve("log");
+        try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
+            log.append(List.of(record(1, 1, LENGTH)));
+
+            Files.move(folder, directory.resolve("elsewhere"));
+
+            assertThat(log.read(1)).contains(record(1, 1, LENGTH));
         }
     }
 
