@@ -3,7 +3,6 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -12,7 +11,6 @@ import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Bundle.Outcome;
 import io.meridian.store.TestClient.Fate;
 import io.meridian.store.files.SmallDisk;
-import io.meridian.store.files.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A disk that fills up. */
 final class FullDiskTest {
     private static final int VALUE_BYTES = 64 << 10;
-    private static final int WRITES_MAX = 4_000;
+    /** More than any of the disks here has room for. */
+    private static final int WRITES_MAX = 8_000;
 
     @TempDir
     Path directory;
@@ -228,7 +227,10 @@ final class FullDiskTest {
                             failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
             cluster.stop("a");
             disk.fill(0);
-            assertThatThrownBy(() -> cluster.start("a")).isInstanceOf(StoreException.class);
+            // Its log opens without space, but it cannot record a new term.
+            Replica still = cluster.start("a").replica();
+            eventually("it has stopped again", () -> still.status().problem().isPresent());
+            cluster.stop("a");
 
             disk.free();
 
@@ -492,7 +494,8 @@ final class FullDiskTest {
             }
 
             Replica full = cluster.replica("a");
-            assertThat(full.status().hindrance()).isPresent();
+            eventually(
+                    "it says why it is behind", () -> full.status().hindrance().isPresent());
             assertThat(full.appliedIndex()).isLessThan(cluster.leader().appliedIndex());
             disk.free();
             cluster.awaitEqualDigests();
