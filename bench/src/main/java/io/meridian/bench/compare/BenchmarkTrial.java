@@ -37,7 +37,7 @@ final class BenchmarkTrial implements Trial {
         this.target = target;
         this.request = request;
         this.shape = new RedisBenchmark.Shape(
-                request.words(), Plan.CLIENTS, request.pipeline(), Plan.KEYS, plan.threads(), isOverTls);
+                request.words(), request.connections(), request.pipeline(), Plan.KEYS, plan.threads(), isOverTls);
         this.longest = plan.time();
     }
 

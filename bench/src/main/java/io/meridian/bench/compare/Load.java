@@ -11,6 +11,7 @@ enum Load {
     GET("GET, 50 connections", Text.GET),
     GET_PIPELINED("GET, pipeline 16", Text.GET.pipelined()),
     SET("SET or put, 50 clients", Text.SET),
+    SET_MANY("SET, 500 connections", Text.SET.from(500)),
     SET_PIPELINED("SET, pipeline 16", Text.SET.pipelined()),
     SET_PIPELINED_OWN("SET, pipeline 16, own generator", Unit.PER_SECOND),
     MIXED_PIPELINED("SET and GET in turn, pipeline 16, own generator", Unit.PER_SECOND),

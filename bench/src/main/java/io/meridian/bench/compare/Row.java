@@ -23,6 +23,7 @@ enum Row {
                             Stream.of(Claim.atLeast(Load.SET.of(MERIDIAN), Load.SET.of(ETCD), 5, 15)),
                             Claim.besideRedis(Load.SET, 0.4, 1.0).stream())
                     .toList()),
+    SET_500("set-500", "SET, 500 connections, no pipeline, same", Claim.besideRedis(Load.SET_MANY, 0.4, 1.0)),
     SET_P16("set-p16", "SET, pipeline 16, same", Claim.besideRedis(Load.SET_PIPELINED, 0.35, 1.0)),
     MIXED_P16(
             "mixed-p16",
@@ -43,19 +44,19 @@ enum Row {
     REST(
             "rest",
             "REST GET, 50 keep-alive connections",
-            Claim.atLeast(Load.REST_GET.of(MERIDIAN), Load.GET.of(MERIDIAN), 0.5, 0.9)),
+            Claim.atLeast(Load.REST_GET.of(MERIDIAN), Load.GET.of(MERIDIAN), 0.85, 0.9)),
     REST_P16(
             "rest-p16",
             "GET in a REST pipeline of 16, 50 keep-alive connections",
-            Claim.atLeast(Load.REST_GET_PIPELINED.of(MERIDIAN), Load.GET_PIPELINED.of(MERIDIAN), 0.3, 0.6)),
+            Claim.atLeast(Load.REST_GET_PIPELINED.of(MERIDIAN), Load.GET_PIPELINED.of(MERIDIAN), 0.6, 0.8)),
     GET_TLS(
             "get-tls",
             "GET over TLS, 50 connections",
-            Claim.atLeast(Load.GET_TLS.of(MERIDIAN), Load.GET.of(MERIDIAN), 0.5, 0.7)),
+            Claim.atLeast(Load.GET_TLS.of(MERIDIAN), Load.GET.of(MERIDIAN), 0.7, 0.8)),
     REST_TLS(
             "rest-tls",
             "REST GET over TLS, 50 keep-alive connections",
-            Claim.atLeast(Load.REST_GET_TLS.of(MERIDIAN), Load.REST_GET.of(MERIDIAN), 0.5, 0.7)),
+            Claim.atLeast(Load.REST_GET_TLS.of(MERIDIAN), Load.REST_GET.of(MERIDIAN), 0.7, 0.8)),
     MEMORY("memory", "memory for 1,000,000 keys of 16-byte values", Claim.besideRedis(Load.MEMORY, 2.0, 1.2)),
     RESTART("restart", "restart of a node with those keys on disk", Claim.within(Load.RESTART.of(MERIDIAN), 5, 2)),
     IDLE(
