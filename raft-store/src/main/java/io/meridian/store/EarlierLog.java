@@ -40,7 +40,7 @@ final class EarlierLog {
 
     private EarlierLog() {}
 
-    /** Does nothing where the folder has no such log. Needs as much space again as that log's entries take. */
+    /** Does nothing where the folder has no such log. Needs as much space again as the folder takes, and 64 MiB. */
     static void takeOver(Path folder) throws IOException {
         Path current = folder.resolve(ReplicaFolder.EARLIER_LOG);
         if (Files.exists(current)) {
@@ -54,10 +54,11 @@ final class EarlierLog {
     }
 
     private static void copy(Path folder) throws IOException {
+        // Before RocksDB is opened, which writes, and would fail in its own words.
+        requireRoom(folder);
         LogStorage earlier = open(folder);
         try {
             delete(folder, SegmentLog::isOwnFile);
-            requireRoom(folder);
             try (SegmentLog log = SegmentLog.open(folder, _ -> {})) {
                 copy(earlier, log, folder);
             } catch (IOException failed) {
@@ -95,7 +96,9 @@ final class EarlierLog {
     private static void requireRoom(Path folder) throws IOException {
         long needed = SPARE_BYTES;
         for (Path file : files(folder, _ -> true)) {
-            needed += file.toFile().length();
+            // What an earlier try has left makes room.
+            boolean isDeleted = SegmentLog.isOwnFile(file.getFileName().toString());
+            needed += isDeleted ? -file.toFile().length() : file.toFile().length();
         }
         if (Files.getFileStore(folder).getUsableSpace() < needed) {
             throw new IOException("to copy it from the files of an earlier version, " + (needed >> 20)

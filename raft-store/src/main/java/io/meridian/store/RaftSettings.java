@@ -58,6 +58,8 @@ final class RaftSettings {
 
     static RaftOptions raftOptions(StoreTuning tuning) {
         RaftOptions options = new RaftOptions();
+        // For the descriptions of snapshots; the log and votes are always synced.
+        options.setSync(true);
         options.setOpenStatistics(false);
         // Candidates spread over half a timeout; JRaft's default of a second would delay each failover by that much.
         options.setMaxElectionDelayMs(tuning.electionTimeoutMillis() / 2);

@@ -96,10 +96,8 @@ final class EarlierLogTest {
             Path folder = disk.folder().resolve("log");
             List<LogEntry> entries = entries(1, 20, 1 << 20);
             writeAsBefore(folder, 1, entries);
-            // RocksDB moves its journal into tables when it is opened, which needs room too.
-            opened(new RocksDBLogStorage(folder.toString(), new RaftOptions())).shutdown();
             // Enough for the copy, but not for the node's other groups beside it.
-            disk.fill(40 * SmallDisk.MIB);
+            disk.fill(50 * SmallDisk.MIB);
 
             assertThat(ours(folder).init(options())).isFalse();
             assertThat(names(folder)).contains("CURRENT").noneMatch(SegmentLog::isOwnFile);

@@ -45,15 +45,12 @@ final class FullDiskTest {
             int applied = 0;
             Fate last = new Fate.Applied(List.of(), 0, false);
 
-            // Slower than the store looks at its disk: it must refuse in time.
             while (last instanceof Fate.Applied && applied < 200) {
                 last = TestClient.get(TestClient.submit(
                         leader,
                         client.bundle(List.of(Args.of(List.of(Bytes.of("SET"), Bytes.of("k" + applied), value))))));
                 applied += last instanceof Fate.Applied ? 1 : 0;
-                if (applied % 8 == 0) {
-                    awaitTick(leader);
-                }
+                keepPace(leader, applied, 2 * SmallDisk.MIB);
             }
 
             assertThat(last).isEqualTo(new Fate.Failed(Outcome.TAKES_NO_WRITES, "no space left on the leader's disk"));
@@ -246,10 +243,13 @@ final class FullDiskTest {
     void aGroupGoesOnWithoutTheVoterThatHasNoSpaceAndTakesItBack() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 160);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
+            // A follower might see in time that there is no room, and only refuse entries.
+            cluster.prefer("a");
             cluster.startAll();
+            cluster.lead("a");
             TestClient client = new TestClient();
             Replica full = cluster.replica("a");
-            eventually("it knows a leader", () -> full.leader().isPresent());
             disk.fill(2 * SmallDisk.MIB);
 
             int acknowledged = 0;
@@ -516,6 +516,7 @@ final class FullDiskTest {
             // On a fast disk they may have to wait now and then.
             for (int i = 0; i < 600; i++) {
                 TestClient.untilApplied(cluster::leader, set(client, 0, (int) SmallDisk.MIB));
+                keepPace(cluster.leader(), i, SmallDisk.MIB);
             }
         }
     }
@@ -551,21 +552,22 @@ final class FullDiskTest {
         }
     }
 
-    private static void awaitTick(Replica leader) throws Exception {
+    /** Lets the store look at its disk after each 16 MiB: one in memory fills faster than that. */
+    private static void keepPace(Replica leader, int writes, long bytesOfEach) {
+        if ((writes + 1) % (16 * SmallDisk.MIB / bytesOfEach) == 0) {
+            awaitTick(leader);
+        }
+    }
+
+    private static void awaitTick(Replica leader) {
         long ticks = leader.counters().readIndexes();
         eventually("time passes", () -> leader.counters().readIndexes() > ticks);
     }
 
     private static String manyKeys(int from) {
-        StringBuilder line = new StringBuilder("MSET");
-        for (int i = 0; i < 1_000; i++) {
-            line.append(" k")
-                    .append(from)
-                    .append(':')
-                    .append(i)
-                    .append(" a-value-of-some-length-that-takes-sixty-bytes-on-a-disk");
-        }
-        return line.toString();
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> " k" + from + ':' + i + " a-value-of-some-length-that-takes-sixty-bytes-on-a-disk")
+                .collect(Collectors.joining("", "MSET", ""));
     }
 
     private static Bundle set(TestClient client, int number) {
@@ -583,6 +585,7 @@ final class FullDiskTest {
             if (!(TestClient.get(TestClient.submit(leader, set(client, from + i))) instanceof Fate.Applied)) {
                 return i;
             }
+            keepPace(leader, i, VALUE_BYTES);
         }
         return most;
     }

@@ -86,16 +86,29 @@ final class LogFolder implements LogDisk {
 
     @Override
     public void read(String name, long position, byte[] into, int length) throws IOException {
-        RandomAccessFile file = reader(name);
-        try {
-            synchronized (file) {
-                file.seek(position);
-                file.readFully(into, 0, length);
+        if (!isClosed) {
+            try {
+                read(reader(name), position, into, length);
+                return;
+            } catch (IOException failed) {
+                if (!isClosed) {
+                    throw failed;
+                }
+            } finally {
+                if (isClosed) {
+                    forget(name);
+                }
             }
-        } finally {
-            if (isClosed) {
-                forget(name);
-            }
+        }
+        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(name).toFile(), "r")) {
+            read(file, position, into, length);
+        }
+    }
+
+    private static void read(RandomAccessFile file, long position, byte[] into, int length) throws IOException {
+        synchronized (file) {
+            file.seek(position);
+            file.readFully(into, 0, length);
         }
     }
 

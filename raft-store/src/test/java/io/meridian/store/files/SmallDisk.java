@@ -83,9 +83,10 @@ public final class SmallDisk implements AutoCloseable {
     public void fill(long leave) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(4096);
         try (FileChannel file = FileChannel.open(filler(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            // Looked at each time: those whose disk it is write beside it.
-            while (folder.toFile().getUsableSpace() - leave >= zeros.capacity()) {
-                file.write(zeros.clear());
+            // Looked at each time: those whose disk it is write beside it. What they free meanwhile stays theirs.
+            long left = leave == 0 ? Long.MAX_VALUE : folder.toFile().getUsableSpace() - leave;
+            while (Math.min(left, folder.toFile().getUsableSpace() - leave) >= zeros.capacity()) {
+                left -= file.write(zeros.clear());
             }
         } catch (IOException full) {
             if (leave > 0) {

@@ -3,6 +3,7 @@ package io.meridian.store.log;
 
 import static io.meridian.store.log.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.store.files.SmallDisk;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
@@ -253,6 +255,24 @@ final class SegmentLogTest {
                 .extracting(event -> event.getString("path"))
                 .filteredOn(path -> path != null && path.startsWith(folder.toString()))
                 .containsExactlyInAnyOrder(folder + "/file", folder.toString(), folder + "/file");
+    }
+
+    /** JRaft reads on for a moment after it has closed its log. */
+    @Test
+    void readsGoOnWhileTheLogIsClosed() throws IOException {
+        SegmentLog log = SegmentLog.open(directory, _ -> {});
+        LogRecord entry = record(1, 1, 5_000);
+        log.append(List.of(entry));
+
+        IntStream.range(0, 4_000)
+                .parallel()
+                .forEach(turn -> assertThatCode(() -> {
+                            if (turn == 100) {
+                                log.close();
+                            }
+                            assertThat(log.read(1)).contains(entry);
+                        })
+                        .doesNotThrowAnyException());
     }
 
     /** As when clients have taken all descriptors of the process. */

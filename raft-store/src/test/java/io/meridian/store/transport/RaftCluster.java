@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** One Raft group on real nodes in this process: voters and learners, each with its own port and transport. */
@@ -43,34 +42,25 @@ final class RaftCluster implements AutoCloseable {
     static final List<String> LEARNERS = List.of("far");
 
     /** How a test's cluster differs from the usual one. */
-    record Shape(
-            LinkDelay delay,
-            int electionTimeoutMillis,
-            int snapshotBallastBytes,
-            TransportOptions limits,
-            UnaryOperator<TransportNodeOptions> options) {
+    record Shape(LinkDelay delay, int electionTimeoutMillis, int snapshotBallastBytes, TransportOptions limits) {
         static Shape usual() {
-            return new Shape(LinkDelay.NONE, 4_000, 0, TransportOptions.defaults(), options -> options);
+            return new Shape(LinkDelay.NONE, 4_000, 0, TransportOptions.defaults());
         }
 
         Shape delay(LinkDelay value) {
-            return new Shape(value, electionTimeoutMillis, snapshotBallastBytes, limits, options);
+            return new Shape(value, electionTimeoutMillis, snapshotBallastBytes, limits);
         }
 
         Shape electionTimeoutMillis(int value) {
-            return new Shape(delay, value, snapshotBallastBytes, limits, options);
+            return new Shape(delay, value, snapshotBallastBytes, limits);
         }
 
         Shape snapshotBallastBytes(int value) {
-            return new Shape(delay, electionTimeoutMillis, value, limits, options);
+            return new Shape(delay, electionTimeoutMillis, value, limits);
         }
 
         Shape limits(TransportOptions value) {
-            return new Shape(delay, electionTimeoutMillis, snapshotBallastBytes, value, options);
-        }
-
-        Shape options(UnaryOperator<TransportNodeOptions> value) {
-            return new Shape(delay, electionTimeoutMillis, snapshotBallastBytes, limits, value);
+            return new Shape(delay, electionTimeoutMillis, snapshotBallastBytes, value);
         }
     }
 
@@ -149,8 +139,7 @@ final class RaftCluster implements AutoCloseable {
         options.setRpcProcessorThreadPoolSize(6);
         options.getRaftOptions().setMaxByteCountPerRpc(1 << 20);
         options.getRaftOptions().setMaxReplicatorInflightMsgs(64);
-        Node raft = RaftServiceFactory.createAndInitRaftNode(
-                GROUP, PeerTransport.peerId(name), shape.options().apply(options));
+        Node raft = RaftServiceFactory.createAndInitRaftNode(GROUP, PeerTransport.peerId(name), options);
         options.started();
         Running node = new Running(raft, machine, transport, server);
         running.put(name, node);

@@ -9,8 +9,10 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.util.ThreadId;
+import io.meridian.store.files.SmallDisk;
 import io.meridian.store.transport.RaftCluster.Running;
 import io.meridian.store.transport.RaftCluster.Shape;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,8 +68,9 @@ class RaftClusterTest {
     @Test
     void entriesOfUpTo64MebibytesDoNotCostTheLeaderItsPlace() throws Exception {
         int mib = 1 << 20;
-        try (RaftCluster cluster = RaftCluster.start(
-                directory, Shape.usual().electionTimeoutMillis(6_000).options(RaftClusterTest::withoutFsync))) {
+        try (SmallDisk disk = inMemory();
+                RaftCluster cluster =
+                        RaftCluster.start(disk.folder(), Shape.usual().electionTimeoutMillis(6_000))) {
             Running leader = cluster.leader();
 
             cluster.addMany(leader, 4, mib);
@@ -84,8 +87,8 @@ class RaftClusterTest {
     @Test
     void pipelinedEntriesArriveInOrder() throws Exception {
         try (LoggedLines logged = new LoggedLines(Level.WARN);
-                RaftCluster cluster =
-                        RaftCluster.start(directory, Shape.usual().options(RaftClusterTest::withoutFsync))) {
+                SmallDisk disk = inMemory();
+                RaftCluster cluster = RaftCluster.start(disk.folder(), Shape.usual())) {
             Running leader = cluster.leader();
             eventually(
                     "the learner is there",
@@ -247,8 +250,7 @@ class RaftClusterTest {
     }
 
     /** For tests of the network alone: the disk of a busy machine is not their subject. */
-    private static TransportNodeOptions withoutFsync(TransportNodeOptions options) {
-        options.getRaftOptions().setSync(false);
-        return options;
+    private SmallDisk inMemory() throws IOException {
+        return SmallDisk.mount(directory.resolve("memory"), 1_024);
     }
 }
