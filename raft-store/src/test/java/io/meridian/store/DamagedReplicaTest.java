@@ -37,6 +37,7 @@ final class DamagedReplicaTest {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
             cluster.stop("b");
             damage(cluster.groupDirectoryOf("b").resolve("meta").resolve("vote"));
 

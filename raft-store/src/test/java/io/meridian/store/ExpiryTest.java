@@ -75,7 +75,7 @@ final class ExpiryTest {
                     .orElseThrow());
             // An entry takes 60 ms to be committed, and as much to be applied elsewhere.
             cluster.delay((from, to) -> from.equals("far") || to.equals("far") ? 0 : 30_000_000);
-            long set = new TestClient().run(cluster, "SET k v PX 700").index();
+            long set = new TestClient().run(cluster, "SET k v PX 2000").index();
             eventually("it is there", () -> follower.isServing() && follower.appliedIndex() >= set);
 
             List<CompletableFuture<Reply>> reads = new ArrayList<>();

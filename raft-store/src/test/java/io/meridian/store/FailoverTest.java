@@ -86,7 +86,7 @@ final class FailoverTest {
      */
     @Test
     void aLeaderThatIsBehindShowsWhatAFollowerHasShown() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();
             client.run(cluster, "SET k old");
             Replica leader = cluster.leader();
@@ -262,7 +262,7 @@ final class FailoverTest {
 
     @Test
     void leadershipIsHandedOverOnRequestAndWhenANodeCloses() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
             String first = cluster.leaderName();

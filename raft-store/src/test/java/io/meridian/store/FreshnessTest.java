@@ -69,11 +69,11 @@ final class FreshnessTest {
     @Test
     void stalenessIsKnownOnceCaughtUpAndGrowsWhenCutOff() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
-            new TestClient().run(cluster, "SET k v");
+            long index = new TestClient().run(cluster, "SET k v").index();
             Replica far = cluster.replica("far");
-            eventually("it serves", far::isServing);
+            eventually("it serves", () -> far.isServing() && far.appliedIndex() >= index);
             eventually("it is fresh", () -> far.stalenessMillis() < 1_000);
-            assertThat(cluster.leader().stalenessMillis()).isZero();
+            eventually("the leader is not stale", () -> cluster.leader().stalenessMillis() == 0);
 
             String leader = cluster.leaderName();
             for (String node : cluster.nodes()) {

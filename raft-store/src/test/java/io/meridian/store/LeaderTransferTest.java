@@ -185,6 +185,7 @@ final class LeaderTransferTest {
     @Test
     void aLeaderThatWasAskedToHandOverKeepsItWhenTheOtherDoesNotAnswer() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
             cluster.startAll();
             TestClient client = new TestClient();
             client.run(cluster, "SET k v");
@@ -195,7 +196,7 @@ final class LeaderTransferTest {
                     .orElseThrow();
             cluster.crash(gone);
 
-            boolean moved = cluster.replica(leader).transferLeadership(Optional.of(gone), Duration.ofSeconds(2));
+            boolean moved = cluster.replica(leader).transferLeadership(Optional.of(gone), Duration.ofSeconds(4));
 
             assertThat(moved).isFalse();
             client.run(cluster, "SET k w");

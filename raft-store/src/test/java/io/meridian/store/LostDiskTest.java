@@ -416,16 +416,10 @@ final class LostDiskTest {
                     "another one leads",
                     () -> others.stream()
                             .anyMatch(voter -> cluster.replica(voter).isLeader()));
-            Replica next = others.stream()
-                    .map(cluster::replica)
-                    .filter(Replica::isLeader)
-                    .findFirst()
-                    .orElseThrow();
 
             // On and on, until the late ones must be there.
             while (System.nanoTime() - sent < 2 * lateNanos) {
-                assertThat(TestClient.get(TestClient.submit(next, client.bundle("SET k later"))))
-                        .isInstanceOf(TestClient.Fate.Applied.class);
+                client.run(cluster, "SET k later");
             }
 
             assertThat(others)

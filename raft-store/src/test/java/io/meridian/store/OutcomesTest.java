@@ -47,7 +47,7 @@ final class OutcomesTest {
 
     @Test
     void aProposalInFlightOfALeaderThatStepsDownIsUnknown() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
             Replica leader = cluster.leader();
             String name = cluster.leaderName();
             // Without a quorum the proposal stays in flight until the leader gives up.

@@ -43,7 +43,7 @@ final class ReplicaTest {
 
     @Test
     void readsRideAtTheirPlacesBetweenWrites() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();
 
             Fate.Applied first = client.run(cluster, "GET k", "SET k 1", "GET k", "SET k 2", "GET k");
@@ -66,7 +66,7 @@ final class ReplicaTest {
     /** A client that keeps the old value may be another connection of the program that has just written the new one. */
     @Test
     void whoListensHearsOfAChangeBeforeItsWriterIsAnswered() throws Exception {
-        try (StoreCluster cluster = StoreCluster.started(directory)) {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
             TestClient client = new TestClient();
             AtomicBoolean heard = new AtomicBoolean();
             cluster.leader().whenChanged(0, 0, Bytes.of("k"), () -> heard.set(true));

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,6 +45,7 @@ final class SnapshotTest {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
             fill(client, cluster, 200, 1_000);
+            cluster.awaitEqualDigests();
             for (String node : cluster.nodes()) {
                 awaitSnapshot(cluster.replica(node));
             }
@@ -121,21 +121,20 @@ final class SnapshotTest {
         try (StoreCluster cluster = StoreCluster.started(directory)) {
             TestClient client = new TestClient();
             fill(client, cluster, 2_000, 2_000);
-            AtomicBoolean done = new AtomicBoolean();
-            CompletableFuture<Boolean> saved = new CompletableFuture<>();
 
-            cluster.leader().snapshot(outcome -> {
-                done.set(true);
-                saved.complete(outcome);
+            eventually("a write is sent while a snapshot is saved", () -> {
+                client.run(cluster, "SET k0 new");
+                CompletableFuture<Boolean> saved = new CompletableFuture<>();
+                cluster.leader().snapshot(saved::complete);
+                int writes = 0;
+                while (!saved.isDone()) {
+                    client.run(cluster, "SET k" + writes % 2_000 + " new");
+                    writes++;
+                }
+                assertThat(TestClient.get(saved)).isTrue();
+                return writes > 0;
             });
-            int writes = 0;
-            while (!done.get()) {
-                client.run(cluster, "SET k" + writes % 2_000 + " new");
-                writes++;
-            }
 
-            assertThat(TestClient.get(saved)).isTrue();
-            assertThat(writes).isPositive();
             String leader = cluster.leaderName();
             cluster.stop(leader);
             cluster.start(leader);

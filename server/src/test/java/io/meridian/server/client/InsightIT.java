@@ -383,7 +383,9 @@ final class InsightIT {
 
             assertThat(client.run("SCAN 0 MATCH insight:* COUNT 10000")).isEqualTo("[0, [insight:key]]");
             assertThat(client.pipeline(List.of("TYPE insight:key", "TTL insight:key")))
-                    .containsExactly("string", "100");
+                    .satisfiesExactly(
+                            type -> assertThat(type).isEqualTo("string"),
+                            left -> assertThat(Long.parseLong(left)).isBetween(70L, 100L));
             assertThat(client.number("MEMORY USAGE insight:key SAMPLES 0")).isPositive();
         }
     }

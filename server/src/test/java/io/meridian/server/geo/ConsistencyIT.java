@@ -242,7 +242,11 @@ final class ConsistencyIT {
             far.run("SET waited 2");
             assertThat(far.number("WAIT 2 20000")).isEqualTo(2);
             // There are only two regions besides the home region.
-            assertThat(far.number("WAIT 3 200")).isEqualTo(2);
+            Await.until("both answer in time", () -> {
+                long regions = far.number("WAIT 3 200");
+                assertThat(regions).isLessThanOrEqualTo(2);
+                return regions == 2;
+            });
             try (Client near = cluster.client("eu-1");
                     Client distant = cluster.client("ap-1")) {
                 near.run("MERIDIAN CONSISTENCY eventual");

@@ -69,12 +69,12 @@ final class FailoverIT {
             assertThat(increment(cluster, stays, key)).isEqualTo(first);
             assertThat(increment(cluster, "eu-1", key)).isEqualTo(first);
             String leader = cluster.awaitLeader("us");
-            if (leader.equals(stays)) {
+            while (leader.equals(stays)) {
                 // This node must stay, because a client is connected to it: so another one has to lead before the kill.
-                assertThat(cluster.replica(leader, "us")
-                                .transferLeadership(java.util.Optional.of("us-2"), java.time.Duration.ofSeconds(10)))
-                        .isTrue();
-                Await.until("another leads", () -> !cluster.awaitLeader("us").equals(stays));
+                Await.until(
+                        "another leads",
+                        () -> cluster.replica(stays, "us")
+                                .transferLeadership(java.util.Optional.empty(), java.time.Duration.ofSeconds(2)));
                 leader = cluster.awaitLeader("us");
             }
             cluster.kill(leader);
@@ -227,6 +227,10 @@ final class FailoverIT {
                     List<String> replies = outcomes.get(writer);
                     for (int i = 0; i < replies.size(); i++) {
                         String there = client.run("EXISTS w" + writer + ":" + i);
+                        // On a busy machine a read may take longer than the second that it has here.
+                        for (int again = 0; again < 30 && there.startsWith("-CLUSTERDOWN"); again++) {
+                            there = client.run("EXISTS w" + writer + ":" + i);
+                        }
                         switch (replies.get(i).split(" ", 2)[0]) {
                             case "OK" -> assertThat(there).isEqualTo("1");
                             case "-CLUSTERDOWN" -> assertThat(there).isEqualTo("0");

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A cluster whose nodes all run in this process, each with sockets and a data folder of its own. */
 public final class LocalCluster implements AutoCloseable {
@@ -231,8 +232,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public String awaitLeader(String region) {
-        Await.until("a leader in " + region, () -> leader(region).isPresent());
-        return leader(region).orElseThrow();
+        AtomicReference<Optional<String>> found = new AtomicReference<>(Optional.empty());
+        Await.until(
+                "a leader in " + region,
+                () -> found.updateAndGet(_ -> leader(region)).isPresent());
+        return found.get().orElseThrow();
     }
 
     /** Waits until each replica on the running nodes serves and knows its leader. */
