@@ -127,8 +127,8 @@ final class TailLogStorage implements LogStorage {
     }
 
     /**
-     * JRaft takes an entry that cannot be read for one of another term, and goes on to cut the log off there: so nothing
-     * is changed from now on. What it still asks of a log that it has closed fails without a word.
+     * JRaft takes an entry that cannot be read for one of another term, and goes on to cut the log off there: so
+     * nothing is changed from now on. What it still asks of a log that it has closed fails without a word.
      */
     private void failed(String reason) {
         if (!isOver) {

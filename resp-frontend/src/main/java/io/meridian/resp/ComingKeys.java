@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The second words of commands that have come and are not decoded yet: most often these are their keys.
  *
- * <p>A guess, which judges nothing: it ends at the first command that is not an array of two to eight words, or is not there wholly.
+ * <p>A guess, which judges nothing: it ends at the first command that is not an array of two to eight words, or is not
+ * there wholly.
  */
 final class ComingKeys implements Iterator<Bytes> {
     private static final int WORDS_MAX = 8;

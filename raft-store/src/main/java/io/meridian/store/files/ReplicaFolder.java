@@ -21,7 +21,9 @@ import java.util.TreeMap;
  * that of a new replica, which therefore takes no part before all others remember it: see {@link Standing}.
  */
 public final class ReplicaFolder {
-    /** The file that a log's folder has in the place of {@link SegmentLog#MANIFEST} where an earlier version wrote it. */
+    /**
+     * The file that a log's folder has in the place of {@link SegmentLog#MANIFEST} where an earlier version wrote it.
+     */
     public static final String EARLIER_LOG = "CURRENT";
 
     private static final String CLUSTER = "cluster";
@@ -208,8 +210,8 @@ public final class ReplicaFolder {
     /**
      * Remembers an index that is committed, applied and synced here: a log that ends below it when it is opened again
      * has lost entries that this replica has acknowledged. Its last append, if damaged, looks like one that a loss of
-     * power tore. A lower index than the one remembered changes nothing: after a start, the applied index begins anew at
-     * the snapshot. For one thread.
+     * power tore. A lower index than the one remembered changes nothing: after a start, the applied index begins anew
+     * at the snapshot. For one thread.
      *
      * @param incarnation of the group, as of that index
      */

@@ -50,7 +50,9 @@ record RecordHeader(int length, long index, long term, int appendOffset, int che
         return bytes.getLong(at + INDEX_AT);
     }
 
-    /** Whether a place of a buffer, which wraps an array, holds a header as it was written to an offset of a segment. */
+    /**
+     * Whether a place of a buffer, which wraps an array, holds a header as it was written to an offset of a segment.
+     */
     static boolean isWhole(ByteBuffer bytes, int at, long salt, int offset) {
         return bytes.getInt(at) == seal(bytes, at, salt, offset);
     }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * A log of entries with consecutive indexes, in files; see ADR 0048.
  *
  * <p>Each change is on the disk when its method returns. Of one that a crash interrupts, a cut has happened wholly or
- * not at all, and an append has left its first entries or none. No entry is written over with other bytes: a cut, at either end, replaces
- * the {@link Manifest}, and after a cut or a start the next entry begins a new {@link LogSegment}.
+ * not at all, and an append has left its first entries or none. No entry is written over with other bytes: a cut, at
+ * either end, replaces the {@link Manifest}, and after a cut or a start the next entry begins a new {@link LogSegment}.
  *
  * <p>Safe for any thread; changes take turns, and reads wait for none. Once a change has failed, all later ones do.
  */
