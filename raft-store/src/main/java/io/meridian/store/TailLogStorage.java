@@ -187,7 +187,7 @@ final class TailLogStorage implements LogStorage {
             change.of(log());
             return true;
         } catch (IOException unwritable) {
-            failed("its log cannot be written: " + FileTrouble.text(unwritable));
+            failed("its log cannot be written: " + FileTrouble.text(unwritable) + FileTrouble.RESTART);
             return false;
         } finally {
             writing.end();

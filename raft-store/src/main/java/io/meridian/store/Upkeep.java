@@ -136,7 +136,7 @@ final class Upkeep {
             lackedNanos = nowNanos;
             if (lacksSpace) {
                 LOG.warn("group {}: this node {}", group, EntryGuard.LACKS_SPACE);
-            } else {
+            } else if (state.failure() == null) {
                 LOG.info("group {}: this node takes entries again", group);
             }
         }

@@ -226,7 +226,9 @@ final class FullDiskTest {
             disk.fill(0);
             // Its log opens without space, but it cannot record a new term.
             Replica still = cluster.start("a").replica();
-            eventually("it has stopped again", () -> still.status().problem().isPresent());
+            eventually(
+                    "it says what to do",
+                    () -> still.status().problem().orElse("").endsWith("restart the node"));
             cluster.stop("a");
 
             disk.free();

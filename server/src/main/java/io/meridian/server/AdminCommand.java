@@ -126,7 +126,8 @@ final class AdminCommand implements Runnable {
         public Integer call() throws StartException, InterruptedException {
             if (admin == null && !option.isGiven()) {
                 throw new ParameterException(
-                        spec.commandLine(), "which node? Give --config=FILE, or --admin=HOST:PORT, or both");
+                        spec.commandLine(),
+                        "where does the cluster listen? Add --config=FILE, or --admin=HOST:PORT, or both");
             }
             Optional<NodeConfig> config =
                     option.isGiven() ? Optional.of(option.load().config()) : Optional.empty();

@@ -10,6 +10,9 @@ import java.util.Objects;
 
 /** Says in words what is wrong with a file: the message of many of Java's exceptions is only its name. */
 public final class FileTrouble {
+    /** Ends the reason for which a replica has stopped at a write: it does not go on by itself. */
+    public static final String RESTART = "; make room or mend the disk, then restart the node";
+
     private FileTrouble() {}
 
     /** The reason as it stands behind "… cannot be used: ". */

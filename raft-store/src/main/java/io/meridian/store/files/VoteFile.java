@@ -130,7 +130,11 @@ public class VoteFile implements RaftMetaStorage {
             NodeImpl voter = node;
             if (voter != null) {
                 voter.onError(new RaftException(
-                        ErrorType.ERROR_TYPE_META, RaftError.EIO, "its vote cannot be recorded: %s", failed));
+                        ErrorType.ERROR_TYPE_META,
+                        RaftError.EIO,
+                        "its vote cannot be recorded: %s%s",
+                        failed,
+                        FileTrouble.RESTART));
             }
             return false;
         } finally {
