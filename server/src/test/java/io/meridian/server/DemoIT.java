@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.ExitCode;
+import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Program;
 import io.meridian.server.testing.ServerProcess;
 import java.io.IOException;
@@ -133,7 +134,13 @@ final class DemoIT {
                     .toList();
             assertThat(pasted).hasSizeGreaterThanOrEqualTo(5);
             for (String line : pasted) {
-                assertThat(paste(line)).as(line).containsPattern(expected(line));
+                Pattern wanted = Pattern.compile(expected(line));
+                if (line.contains("sleep ")) {
+                    // On a busy machine a write may take longer to arrive than the line pauses.
+                    Await.until(line, () -> wanted.matcher(paste(line)).find());
+                } else {
+                    assertThat(paste(line)).as(line).containsPattern(wanted);
+                }
             }
             assertThat(run(concat("demo", options))).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(said.toString()).contains("is in use by another demo");

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.server.demo.DemoCluster;
 import io.meridian.server.demo.DemoSettings;
 import io.meridian.server.demo.WideArea;
+import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Program;
+import io.meridian.store.Replica;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +34,8 @@ final class PagesIT {
     private static final Pattern SHELL =
             Pattern.compile("```sh\\n((?:(?!```).)*)```\\n(?:```\\n((?:(?!```).)*)```\\n)?", Pattern.DOTALL);
     private static final Pattern PORT = Pattern.compile("\\b(63[789]9|80[89]0|8100)\\b");
+    private static final Pattern PAUSE = Pattern.compile("\\bsleep [0-9.]+;?");
+    private static final Pattern PATIENCE = Pattern.compile("\\b(MERIDIAN SYNC \\S+|WAIT [0-9]+) [0-9]+");
 
     private static final Map<String, Integer> PORTS = new HashMap<>();
 
@@ -129,7 +134,37 @@ final class PagesIT {
         return PORT.matcher(text).replaceAll(usual -> String.valueOf(PORTS.get(usual.group())));
     }
 
+    /**
+     * What the lines print, however slow this machine is.
+     *
+     * <p>A pause lasts until the writes before it have arrived everywhere, and a command that waits has a minute.
+     */
     private static String shell(String lines) {
+        String[] parts = PAUSE.split(PATIENCE.matcher(lines).replaceAll("$1 60000"), -1);
+        StringBuilder said = new StringBuilder(bash(parts[0]));
+        for (int i = 1; i < parts.length; i++) {
+            awaitWritesEverywhere();
+            said.append(bash(parts[i]));
+        }
+        return said.toString();
+    }
+
+    private static void awaitWritesEverywhere() {
+        String group = REGIONS.getFirst() + "/0";
+        List<Replica> replicas = new ArrayList<>();
+        for (DemoCluster.Member member : Objects.requireNonNull(demo).members()) {
+            replicas.add(member.node().serving().store().replica(group).orElseThrow());
+        }
+        long written = replicas.stream()
+                .mapToLong(replica -> replica.status().committedIndex())
+                .max()
+                .orElseThrow();
+        for (Replica replica : replicas) {
+            Await.until("all nodes have applied what was written", () -> replica.appliedIndex() >= written);
+        }
+    }
+
+    private static String bash(String lines) {
         Program.require("redis-cli", "apt install redis-tools");
         Program.require("curl", "apt install curl");
         Program.Ended ended = Program.require("bash", "it is everywhere")

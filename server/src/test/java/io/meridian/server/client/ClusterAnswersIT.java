@@ -11,8 +11,12 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.RunningCluster;
+import io.meridian.store.Replica;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,8 +79,20 @@ final class ClusterAnswersIT {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void clusterAnswersAsRedisDoes(int protocol) {
+        // On a busy machine there may be an election at any moment, which changes the answers.
+        Await.until("one node leads while all answers are compared", () -> {
+            String leader = CLUSTER.get().awaitLeader("us");
+            Replica leading = CLUSTER.get().replica(leader, "us");
+            AtomicBoolean hasChanged = new AtomicBoolean();
+            leading.onLeaderChange(() -> hasChanged.set(true));
+            BooleanSupplier leads = () -> leading.leader().equals(Optional.of(leader)) && !hasChanged.get();
+            return leads.getAsBoolean() && compareWhile(leads, leader, protocol);
+        });
+    }
+
+    /** Fails at an answer that differs; false where the node has not led until the last one. */
+    private static boolean compareWhile(BooleanSupplier leads, String leader, int protocol) {
         LocalCluster cluster = CLUSTER.get();
-        String leader = cluster.awaitLeader("us");
         String follower = leader.equals("us-1") ? "us-2" : "us-1";
         int leaderPort = cluster.resp(leader).getPort();
         int followerPort = cluster.resp(follower).getPort();
@@ -125,8 +141,13 @@ final class ClusterAnswersIT {
                     "CLUSTER COUNTKEYSINSLOT 3300",
                     "READONLY",
                     "EXEC")) {
-                assertThat(own.answer(ours, line)).as(line).isEqualTo(theirs.answer(redis, line));
+                String answer = own.answer(ours, line);
+                if (!leads.getAsBoolean()) {
+                    return false;
+                }
+                assertThat(answer).as(line).isEqualTo(theirs.answer(redis, line));
             }
+            return true;
         }
     }
 

@@ -28,13 +28,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,22 +51,34 @@ final class ClusterModeIT {
     private static final RunningCluster CLUSTER =
             new RunningCluster(new ClusterPlan(List.of("us", "eu"), 3, 0, "raft: {election: 600ms}\n"));
 
+    /** A node that the last test has started again may serve before the others tell of it. */
+    @BeforeEach
+    void awaitAllNodes() {
+        awaitSameTold("us");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"us", "eu"})
     void everyNodeTellsTheSameOfItsRegionAndNothingOfOthers(String region) {
-        LocalCluster cluster = CLUSTER.get();
-        String leader = cluster.awaitLeader(region);
-        List<String> nodes = new ArrayList<>(cluster.plan().nodesOf(region));
-        nodes.remove(leader);
-        nodes.addFirst(leader);
-        String ports = nodes.stream()
-                .map(node -> "127.0.0.1:" + cluster.resp(node).getPort())
-                .toList()
-                .toString();
+        awaitSameTold(region);
+    }
 
-        for (String node : nodes) {
-            Await.until(node + " tells of " + nodes, () -> told(node).toString().equals(ports));
-        }
+    /** Who leads is asked anew each time: on a busy machine there may be an election at any moment. */
+    private static void awaitSameTold(String region) {
+        LocalCluster cluster = CLUSTER.get();
+        Await.until("all nodes of " + region + " tell of its nodes, the leader first", () -> {
+            String leader = cluster.awaitLeader(region);
+            List<String> nodes = new ArrayList<>(cluster.plan().nodesOf(region));
+            nodes.remove(leader);
+            nodes.addFirst(leader);
+            List<String> addresses =
+                    nodes.stream().map(node -> "127.0.0.1:" + port(node)).toList();
+            return nodes.stream().allMatch(node -> told(node).equals(addresses));
+        });
+    }
+
+    private static int port(String node) {
+        return CLUSTER.get().resp(node).getPort();
     }
 
     /** Addresses as CLUSTER SLOTS has them, the master's first. */
@@ -129,27 +144,39 @@ final class ClusterModeIT {
     @Test
     void lettuceFollowsTheLeader() throws Exception {
         LocalCluster cluster = CLUSTER.get();
-        String leader = cluster.awaitLeader("us");
-        int port = cluster.resp(leader).getPort();
-        try (RedisClusterClient client = lettuce(leader);
+        try (RedisClusterClient client = lettuce(cluster.awaitLeader("us"));
                 StatefulRedisClusterConnection<String, String> connection = client.connect()) {
             RedisAdvancedClusterCommands<String, String> redis = connection.sync();
-            Await.until("it knows who leads", () -> masters(client).equals(Set.of(port)));
+            String leader = awaitLeaderKnownTo(client);
+            int port = port(leader);
 
-            cluster.kill(leader);
-            Await.until("it writes again", () -> isDone(() -> "OK".equals(redis.set("follows:0", "0"))));
-            Await.until("it knows who leads now", () -> !masters(client).contains(port));
-            for (int i = 1; i < 200; i++) {
-                assertThat(redis.set("follows:" + i, "" + i)).isEqualTo("OK");
-            }
+            try {
+                cluster.kill(leader);
+                Await.until("it writes again", () -> isDone(() -> "OK".equals(redis.set("follows:0", "0"))));
+                assertThat(awaitLeaderKnownTo(client)).isNotEqualTo(leader);
+                for (int i = 1; i < 200; i++) {
+                    assertThat(redis.set("follows:" + i, "" + i)).isEqualTo("OK");
+                }
 
-            assertThat(masters(client)).hasSize(1).doesNotContain(port);
-            for (int i = 0; i < 200; i++) {
-                assertThat(redis.get("follows:" + i)).isEqualTo("" + i);
+                assertThat(masters(client)).hasSize(1).doesNotContain(port);
+                for (int i = 0; i < 200; i++) {
+                    assertThat(redis.get("follows:" + i)).isEqualTo("" + i);
+                }
+            } finally {
+                cluster.startAgain(leader);
             }
-        } finally {
-            cluster.startAgain(leader);
         }
+    }
+
+    /** The node that leads, once the client has it as its only master. */
+    private static String awaitLeaderKnownTo(RedisClusterClient client) {
+        AtomicReference<String> leader = new AtomicReference<>("");
+        Await.until("it knows who leads", () -> {
+            String now = CLUSTER.get().awaitLeader("us");
+            leader.set(now);
+            return masters(client).equals(Set.of(port(now)));
+        });
+        return Objects.requireNonNull(leader.get());
     }
 
     /** Lettuce gives up a command whose node it cannot reach, and asks meanwhile where the others are. */
@@ -216,7 +243,6 @@ final class ClusterModeIT {
     void clientsOfNodeWorkWhileTheLeaderChanges() throws Exception {
         LocalCluster cluster = CLUSTER.get();
         Program node = Program.requireNode();
-        String leader = cluster.awaitLeader("us");
         String ports = cluster.plan().nodesOf("us").stream()
                 .map(name -> "" + cluster.resp(name).getPort())
                 .collect(Collectors.joining(","));
@@ -228,12 +254,16 @@ final class ClusterModeIT {
                     "the script writes",
                     () -> checks.isDone()
                             || client.run("EXISTS leader:may-change").equals("1"));
-            cluster.kill(leader);
-            Await.until("another leads", () -> cluster.leader("us").isPresent());
-            client.run("SET leader:changed 1");
-            checks.get();
-        } finally {
-            cluster.startAgain(leader);
+            // Only now: another one may have been elected while the script began.
+            String leader = cluster.awaitLeader("us");
+            try {
+                cluster.kill(leader);
+                Await.until("another leads", () -> cluster.leader("us").isPresent());
+                Await.until("it is told", () -> "OK".equals(client.run("SET leader:changed 1")));
+                checks.get();
+            } finally {
+                cluster.startAgain(leader);
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Rest;
+import io.meridian.store.ReplicaCounters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clients that wait for an element at any node of any region, while nodes come and go. */
 final class WaitingClientsIT {
     private static final ClusterPlan TWO_REGIONS = new ClusterPlan(List.of("us", "eu"), 3, 0, "");
+    /** A request over HTTP is held for no longer than a request may take. */
+    private static final String PATIENT = "timeouts: {request: 60s}";
 
     @TempDir
     private Path folder;
@@ -49,6 +52,7 @@ final class WaitingClientsIT {
                 clients);
     }
 
+    /** A client counts from when its command is taken: that may not have looked at a key or asked the leader yet. */
     private static void awaitBlocked(LocalCluster cluster, int count) {
         Await.until(
                 count + " clients wait",
@@ -60,6 +64,13 @@ final class WaitingClientsIT {
                         == count);
     }
 
+    /** How often the voters have looked for a key in vain. */
+    private static long misses(LocalCluster cluster) {
+        return cluster.plan().nodesOf("us").stream()
+                .mapToLong(node -> cluster.replica(node, "us").counters().misses())
+                .sum();
+    }
+
     @Test
     void whoWaitsIsServedInTurnWhereverHeIs() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(TWO_REGIONS, folder)) {
@@ -67,12 +78,11 @@ final class WaitingClientsIT {
             List<String> nodes = List.of("us-1", "eu-1", "us-2", "eu-3", "us-3");
             List<CompletableFuture<String>> waiting = new ArrayList<>();
             for (String node : nodes) {
+                long before = misses(cluster);
                 waiting.add(ask(cluster, node, "BLPOP q 0"));
                 awaitBlocked(cluster, waiting.size());
-                // The leader has heard of it, too: the next one is behind it.
-                try (Client client = cluster.client(node)) {
-                    client.run("SET " + node + " waits");
-                }
+                // The leader looks at the key before and after it puts a client in line: the next one is behind it.
+                Await.until("the client at " + node + " is in line", () -> misses(cluster) >= before + 2);
             }
 
             try (Client client = cluster.client("eu-2")) {
@@ -95,10 +105,15 @@ final class WaitingClientsIT {
             try (Client writer = cluster.client("us-1");
                     Client reader = cluster.client("eu-1")) {
                 writer.run("XADD s 1-0 f old");
-                reader.run("MERIDIAN SYNC " + writer.run("MERIDIAN TOKEN"));
+                String sync = "MERIDIAN SYNC " + writer.run("MERIDIAN TOKEN") + " 60000";
+                assertThat(reader.run(sync)).isEqualTo("OK");
+                ReplicaCounters near = cluster.replica("eu-1", "us").counters();
+                long before = near.hits();
                 CompletableFuture<String> read =
                         CompletableFuture.supplyAsync(() -> reader.run("XREAD BLOCK 0 STREAMS s $"), clients);
                 awaitBlocked(cluster, 1);
+                // One look settles what $ means, the next finds nothing behind it. An earlier entry would count as old.
+                Await.until("the reader has found nothing new", () -> near.hits() >= before + 2);
 
                 writer.run("XADD s 2-0 f new");
 
@@ -184,7 +199,7 @@ final class WaitingClientsIT {
 
     @Test
     void aNodeThatStopsDisconnectsWhoWaitsAndTellsWhoDoesSoOverHttp() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3), folder);
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3).with(PATIENT), folder);
                 Rest rest = Rest.open(cluster.restUrl("us-1"), LocalCluster.token("us"))) {
             cluster.awaitLeader("us");
             CompletableFuture<String> waiting = ask(cluster, "us-1", "BLPOP q 0");
@@ -204,7 +219,7 @@ final class WaitingClientsIT {
     /** As any other request, only longer. */
     @Test
     void aRequestOverHttpIsHeld() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1), folder);
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).with(PATIENT), folder);
                 Rest rest = Rest.open(cluster.restUrl("us-1"), LocalCluster.token("us"))) {
             CompletableFuture<Rest.Answer> held =
                     CompletableFuture.supplyAsync(() -> rest.send("[\"BLPOP\", \"q\", 0]"), clients);

@@ -8,6 +8,7 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.RunningCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -16,6 +17,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +32,7 @@ final class MetricsIT {
     private static final RunningCluster CLUSTER = new RunningCluster(new ClusterPlan(List.of("us", "eu"), 1, 0, ""));
 
     @Test
-    void aLeaderAndALearnerTellWhatTheyDid() throws Exception {
+    void aLeaderAndALearnerTellWhatTheyDid() {
         Map<String, Double> before = scrape("us-1");
         try (Client client = CLUSTER.get().client("us-1")) {
             for (int i = 0; i < SETS; i++) {
@@ -46,8 +49,9 @@ final class MetricsIT {
                     () -> CLUSTER.get().replica(node, "us").appliedIndex() >= written);
         }
 
-        Map<String, Double> leader = scrape("us-1");
-        Map<String, Double> learner = scrape("eu-1");
+        Map<String, Double> leader = awaitCaughtUp("us-1", 0);
+        // Not NaN, so it has heard from its leader, and not long ago.
+        Map<String, Double> learner = awaitCaughtUp("eu-1", 30);
 
         assertThat(grown(before, leader, "meridian_commands_total{command=\"get\"}"))
                 .isEqualTo(GETS);
@@ -75,22 +79,38 @@ final class MetricsIT {
         for (Map<String, Double> seen : List.of(leader, learner)) {
             assertThat(seen.get("meridian_group_applied_index{group=\"us/0\"}"))
                     .isGreaterThanOrEqualTo((double) written);
-            assertThat(seen.get("meridian_group_applied_index{group=\"us/0\"}"))
-                    .isEqualTo(seen.get("meridian_group_committed_index{group=\"us/0\"}"));
-            assertThat(seen.get("meridian_group_lag_entries{group=\"us/0\"}")).isZero();
         }
         assertThat(leader.get("meridian_group_leader{group=\"us/0\"}")).isEqualTo(1);
-        assertThat(leader.get("meridian_group_staleness_seconds{group=\"us/0\"}"))
-                .isZero();
         assertThat(learner.get("meridian_group_leader{group=\"us/0\"}")).isZero();
-        // Not NaN, so it has heard from its leader, and not long ago.
-        assertThat(learner.get("meridian_group_staleness_seconds{group=\"us/0\"}"))
-                .isBetween(0.0, 30.0);
+    }
+
+    /**
+     * A node's metrics, once they say that it has applied all that is committed, and is at most so stale.
+     *
+     * <p>Not each scrape does: its gauges are read one after the other while the group may write entries of its own,
+     * and on a busy machine a leader's lease may end before it is renewed.
+     */
+    private static Map<String, Double> awaitCaughtUp(String node, double staleSecondsMax) {
+        AtomicReference<Map<String, Double>> last = new AtomicReference<>(Map.of());
+        Await.until(() -> node + " has caught up, but says " + last.get(), () -> {
+            Map<String, Double> seen = scrape(node);
+            last.set(seen);
+            double staleSeconds = ofGroup(seen, "staleness_seconds");
+            return ofGroup(seen, "applied_index") == ofGroup(seen, "committed_index")
+                    && ofGroup(seen, "lag_entries") == 0
+                    && staleSeconds >= 0
+                    && staleSeconds <= staleSecondsMax;
+        });
+        return Objects.requireNonNull(last.get());
+    }
+
+    private static double ofGroup(Map<String, Double> seen, String name) {
+        return seen.getOrDefault("meridian_group_" + name + "{group=\"us/0\"}", Double.NaN);
     }
 
     /** To Prometheus a counter that falls is a node that was restarted. */
     @Test
-    void infosCountersAreSetBackAndTheMetricsGoOn() throws Exception {
+    void infosCountersAreSetBackAndTheMetricsGoOn() {
         String echoes = "meridian_commands_total{command=\"echo\"}";
         Map<String, Double> before = scrape("us-1");
         try (Client client = CLUSTER.get().client("us-1")) {
@@ -158,7 +178,7 @@ final class MetricsIT {
     }
 
     /** Every line of a node's metrics: its name with labels, and its value. */
-    private static Map<String, Double> scrape(String node) throws IOException, InterruptedException {
+    private static Map<String, Double> scrape(String node) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             String url = CLUSTER.get().adminUrl(node) + "/metrics";
             return http.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString())
@@ -168,6 +188,11 @@ final class MetricsIT {
                     .collect(Collectors.toMap(
                             line -> line.substring(0, line.lastIndexOf(' ')),
                             line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", interrupted);
         }
     }
 }

@@ -42,7 +42,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, Integer> respPorts = new ConcurrentHashMap<>();
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final PeerAddresses addresses = new PeerAddresses();
-    private final TransportThreads peerThreads = TransportThreads.start(THREADS);
+    private final TransportThreads peerThreads = TransportThreads.startForMany(THREADS);
     private final EventLoops loops = EventLoops.start(THREADS);
     private volatile long oneWayNanos;
 
