@@ -13,45 +13,57 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.LongQueryException;
 import java.util.Optional;
 
-/** One Redis command: its spec, and a parser that checks arguments before anything is routed or proposed. */
-public sealed interface Command {
-    Spec spec();
+/**
+ * One Redis command: its spec, and a parser that checks arguments before anything is routed or proposed. Immutable.
+ *
+ * <p>A class, not an interface of records: the spec is asked for a dozen times on a command's way, and is a field then.
+ */
+public abstract sealed class Command {
+    private final Spec spec;
 
-    Parser<?> parser();
+    private Command(Spec spec) {
+        this.spec = spec;
+    }
+
+    public final Spec spec() {
+        return spec;
+    }
+
+    public abstract Parser<?> parser();
 
     /** This command, which tells of an event that is not called like it. */
-    default Command tells(KeyEvent event) {
-        return with(spec().tells(event));
+    public final Command tells(KeyEvent event) {
+        return with(spec.tells(event));
     }
 
     /** This command, brought by a group level above the base. */
-    default Command atLevel(int level) {
+    public final Command atLevel(int level) {
         if (this instanceof Local) {
-            throw new IllegalArgumentException("no group runs " + spec().name());
+            throw new IllegalArgumentException("no group runs " + spec.name());
         }
-        return with(spec().atLevel(level));
+        return with(spec.atLevel(level));
     }
 
     /** This command, which took no options before this group level: so many words and no more. */
-    default Command fixedBelow(int level) {
-        return with(spec().fixedBelow(level));
+    public final Command fixedBelow(int level) {
+        return with(spec.fixedBelow(level));
     }
 
     /** This command with another spec. */
-    default Command with(Spec spec) {
+    public final Command with(Spec other) {
         return switch (this) {
-            case Read read -> new Read(spec, read.parser, read.blocking);
-            case Write write -> new Write(spec, write.parser, write.blocking);
-            case Local local -> new Local(spec, local.parser);
+            case Read read -> new Read(other, read.parser, read.blocking);
+            case Write write -> new Write(other, write.parser, write.blocking);
+            case Local local -> new Local(other, local.parser);
         };
     }
 
     /** This command as one that may wait; its row has {@link Flag#BLOCKING}. */
-    default Command blocking(Parser<Optional<Blocking>> how) {
+    public final Command blocking(Parser<Optional<Blocking>> how) {
         return switch (this) {
-            case Read read -> new Read(read.spec, read.parser, how);
-            case Write write -> new Write(write.spec, write.parser, how);
-            case Local local -> throw new IllegalArgumentException(local.spec.name() + " waits by itself");
+            case Read read -> new Read(spec, read.parser, how);
+            case Write write -> new Write(spec, write.parser, how);
+            case Local local -> throw new IllegalArgumentException(spec.name() + " waits by itself");
         };
     }
 
@@ -59,7 +71,7 @@ public sealed interface Command {
      * The way in which a client waits where this line finds nothing; empty where it does not wait. It holds slices of
      * the line.
      */
-    default Optional<Blocking> waits(Args args) {
+    public final Optional<Blocking> waits(Args args) {
         return switch (this) {
             case Read read -> read.blocking.parse(args);
             case Write write -> write.blocking.parse(args);
@@ -68,13 +80,53 @@ public sealed interface Command {
     }
 
     /** Runs on any replica that is fresh enough for the session; cannot change the keyspace. */
-    record Read(Spec spec, Parser<Query> parser, Parser<Optional<Blocking>> blocking) implements Command {}
+    public static final class Read extends Command {
+        private final Parser<Query> parser;
+        private final Parser<Optional<Blocking>> blocking;
+
+        public Read(Spec spec, Parser<Query> parser, Parser<Optional<Blocking>> blocking) {
+            super(spec);
+            this.parser = parser;
+            this.blocking = blocking;
+        }
+
+        @Override
+        public Parser<Query> parser() {
+            return parser;
+        }
+    }
 
     /** Runs once on every replica, in log order, when its entry is applied; must be deterministic. */
-    record Write(Spec spec, Parser<Action> parser, Parser<Optional<Blocking>> blocking) implements Command {}
+    public static final class Write extends Command {
+        private final Parser<Action> parser;
+        private final Parser<Optional<Blocking>> blocking;
+
+        public Write(Spec spec, Parser<Action> parser, Parser<Optional<Blocking>> blocking) {
+            super(spec);
+            this.parser = parser;
+            this.blocking = blocking;
+        }
+
+        @Override
+        public Parser<Action> parser() {
+            return parser;
+        }
+    }
 
     /** Concerns one connection only; runs where the client is connected and is never routed. */
-    record Local(Spec spec, Parser<Exchange> parser) implements Command {}
+    public static final class Local extends Command {
+        private final Parser<Exchange> parser;
+
+        public Local(Spec spec, Parser<Exchange> parser) {
+            super(spec);
+            this.parser = parser;
+        }
+
+        @Override
+        public Parser<Exchange> parser() {
+            return parser;
+        }
+    }
 
     /**
      * Checks the arguments and turns them into something to run; throws CommandException for bad ones.
@@ -86,7 +138,7 @@ public sealed interface Command {
      *
      * <p>Its result may hold slices of the args' array, and is as stable as that array.
      */
-    interface Parser<A> {
+    public interface Parser<A> {
         A parse(Args args);
 
         /** Parses a line that was parsed before: only a version that knows less refuses it now. */
@@ -101,7 +153,7 @@ public sealed interface Command {
     }
 
     /** A parsed read, ready to run under the group's shared lock. */
-    interface Query {
+    public interface Query {
         Reply on(KeyspaceView keys);
 
         /** Answers the query; a refusal is a reply as well, and a query that is broken harms nobody else. */
@@ -135,20 +187,20 @@ public sealed interface Command {
      * A parsed write, ready to be applied. Refuses with CommandException before it has changed anything; any other
      * exception stops the replica.
      */
-    sealed interface Action {}
+    public sealed interface Action {}
 
     /** A write that needs the keys, and its moment for clock and chance. */
-    non-sealed interface Mutation extends Action {
+    public non-sealed interface Mutation extends Action {
         Reply on(Keyspace keys, Moment at);
     }
 
     /** A write that runs other commands, as a transaction does. */
-    non-sealed interface Procedure extends Action {
+    public non-sealed interface Procedure extends Action {
         Reply in(Execution execution);
     }
 
     /** A parsed local command; runs on the connection's own thread. */
-    interface Exchange {
+    public interface Exchange {
         Response with(Session session);
 
         /**
