@@ -26,6 +26,7 @@ final class Documents {
             new Reply.Failure("ERR the new values take more than 64 MiB together: change fewer at a time");
     private static final Reply.Failure NO_TEXT = new Reply.Failure("Couldn't parse as UTF-8 string");
     private static final Reply.Failure NO_INTEGER = new Reply.Failure("Couldn't parse as integer");
+    private static final RecentPaths PATHS = new RecentPaths();
 
     private Documents() {}
 
@@ -53,7 +54,11 @@ final class Documents {
 
     /** A word that must be text. */
     static Bytes text(Args args, int index) {
-        Bytes text = args.bytesAt(index);
+        return checked(args.bytesAt(index));
+    }
+
+    /** The same bytes; refuses what is no text. */
+    static Bytes checked(Bytes text) {
         if (!Utf8.isText(text)) {
             throw new CommandException(NO_TEXT);
         }
@@ -62,7 +67,7 @@ final class Documents {
 
     /** The path at an index; the root as a legacy path where there is no such word. */
     static JsonPath path(Args args, int index) {
-        return index < args.count() ? PathParser.parse(text(args, index)) : JsonPath.ROOT;
+        return index < args.count() ? PATHS.of(args.bytesAt(index)) : JsonPath.ROOT;
     }
 
     static long integer(Args args, int index) {

@@ -51,6 +51,9 @@ final class PackedJson implements Json {
     static final PackedJson EMPTY_ARRAY = new PackedJson(new byte[] {ARRAY_TAG, 0, 0, 0, 0}, 0);
     static final PackedJson EMPTY_OBJECT = new PackedJson(new byte[] {OBJECT_TAG, 0, 0, 0, 0}, 0);
 
+    /** Up to this length, to compare a name byte by byte is faster than to call what compares many at a time. */
+    private static final int SHORT_NAME_BYTES = 16;
+
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -243,20 +246,30 @@ final class PackedJson implements Json {
         }
         int size = size();
         int member = at + HEAD_BYTES;
-        // Names that are as long as each other mostly differ at their ends: one byte spares comparing them.
-        byte last = name.isEmpty() ? 0 : name.at(name.length() - 1);
         for (int i = 0; i < size; i++) {
             int length = Packed.readVarint(array, member);
             int start = member + Packed.varintBytes(length);
             int value = start + length;
-            if (length == name.length()
-                    && (length == 0 || array[value - 1] == last)
-                    && name.contentEquals(array, start, value)) {
+            if (length == name.length() && isAt(name, start)) {
                 return new Member(i, new PackedJson(array, value));
             }
             member = end(array, value);
         }
         return null;
+    }
+
+    /** Whether a name stands at a place. A short one is compared from its end, where such names mostly differ. */
+    private boolean isAt(Bytes name, int start) {
+        if (name.length() > SHORT_NAME_BYTES) {
+            return name.contentEquals(array, start, start + name.length());
+        }
+        byte[] wanted = name.array();
+        int offset = name.offset();
+        int left = name.length();
+        while (left > 0 && array[start + left - 1] == wanted[offset + left - 1]) {
+            left--;
+        }
+        return left == 0;
     }
 
     @Override

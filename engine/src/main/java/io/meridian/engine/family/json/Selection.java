@@ -231,29 +231,53 @@ final class Selection {
         }
 
         /** Goes on from a value with the step at an index. */
-        void from(Json value, @Nullable Place place, int index) {
+        void from(Json start, @Nullable Place startPlace, int first) {
+            int outer = nested;
+            Json value = start;
+            Place place = startPlace;
+            // Most steps are one name. They are taken in a loop, which is compiled far better than calls in a circle.
+            for (int index = first; isOnTheWay(value, place, index); index++) {
+                if (!(path.get(index) instanceof JsonPath.Names(List<Bytes> names) && names.size() == 1)) {
+                    follow(value, place, index);
+                    break;
+                }
+                Json.Member member = member(value, names.getFirst());
+                if (member == null) {
+                    break;
+                }
+                value = member.value();
+                place = below(place, member.position());
+            }
+            nested = outer;
+        }
+
+        /** Comes to a value: whether a step is to be taken from it. At the path's end the taker gets the value. */
+        private boolean isOnTheWay(Json value, @Nullable Place place, int index) {
             count(1);
             if (isOver) {
-                return;
+                return false;
             }
             if (index == path.size()) {
                 isOver = !taker.take(value, place);
-                return;
+                return false;
             }
             if (++nested > NESTED_MAX) {
                 throw new CommandException(TOO_NESTED);
             }
-            follow(value, place, index);
-            nested--;
+            return true;
+        }
+
+        private Json.@Nullable Member member(Json value, Bytes name) {
+            // In a packed object, a name is looked for from the beginning.
+            count(value instanceof PackedJson ? 1 + value.size() / 8 : 1);
+            return value.member(name);
         }
 
         private void follow(Json value, @Nullable Place place, int index) {
             switch (path.get(index)) {
                 case JsonPath.Names(List<Bytes> names) -> {
                     for (Bytes name : names) {
-                        // In a packed object, a name is looked for from the beginning.
-                        count(value instanceof PackedJson ? 1 + value.size() / 8 : 1);
-                        Json.Member member = value.member(name);
+                        Json.Member member = member(value, name);
                         if (member != null) {
                             from(member.value(), below(place, member.position()), index + 1);
                         }
