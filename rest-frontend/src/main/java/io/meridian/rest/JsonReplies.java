@@ -6,7 +6,10 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.JsonEscape;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -24,6 +27,9 @@ final class JsonReplies {
     private static final byte[] RESULT = ascii("{\"result\":");
     private static final byte[] ERROR = ascii("{\"error\":");
     private static final byte[] NULL = ascii("null");
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long ONES = 0x0101_0101_0101_0101L;
+    private static final long HIGHEST_BITS = 0x8080_8080_8080_8080L;
 
     private ByteWriter out = new ByteWriter(FIRST_BYTES);
 
@@ -139,6 +145,8 @@ final class JsonReplies {
             ByteBuffer plain = ByteBuffer.wrap(text.array(), text.offset(), text.length());
             ByteBuffer encoded = Base64.getEncoder().encode(plain);
             out.raw(encoded.array(), encoded.arrayOffset(), encoded.remaining());
+        } else if (isPlain(text)) {
+            out.raw(text.array(), text.offset(), text.length());
         } else if (isAscii(text)) {
             escaped(text.array(), text.offset(), text.length());
         } else {
@@ -147,6 +155,26 @@ final class JsonReplies {
             escaped(valid, 0, valid.length);
         }
         out.u8('"');
+    }
+
+    /** Whether all is ASCII and nothing needs an escape; looks at eight bytes at a time. */
+    private static boolean isPlain(Bytes text) {
+        byte[] bytes = text.array();
+        int end = text.offset() + text.length();
+        int at = text.offset();
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            long eight = (long) LONGS.get(bytes, at);
+            // A byte's highest bit is set in one of these if it is above 127, below a blank, a quote or a backslash.
+            long marks =
+                    eight | (eight - ' ' * ONES) | ((eight ^ ('"' * ONES)) - ONES) | ((eight ^ ('\\' * ONES)) - ONES);
+            if ((marks & HIGHEST_BITS) != 0) {
+                return false;
+            }
+        }
+        while (at < end && bytes[at] >= 0 && !JsonEscape.isNeeded(bytes[at])) {
+            at++;
+        }
+        return at == end;
     }
 
     private static boolean isAscii(Bytes text) {

@@ -35,7 +35,7 @@ final class RestResponses {
     private static final Pattern NO_WEIGHT = Pattern.compile("[qQ]=0(\\.0*)?");
     private static final int GZIP_BYTES_MIN = 1024;
     /** Room for the headers of most answers. */
-    private static final int HEADER_BYTES = 256;
+    private static final int HEADER_BYTES = 320;
 
     private RestResponses() {}
 

@@ -48,6 +48,25 @@ class JsonRepliesTest {
     }
 
     @Test
+    void eachByteIsWrittenAlikeWhereverItStandsInAString() {
+        for (int b = 0; b < 256; b++) {
+            String alone = text(new JsonReplies().bare(new Reply.Bulk(Bytes.of(new byte[] {(byte) b}))));
+            for (int at = 0; at < 19; at++) {
+                byte[] bytes = Bytes.of("a".repeat(19)).toArray();
+                bytes[at] = (byte) b;
+                byte[] expected = Bytes.of('"'
+                                + "a".repeat(at)
+                                + alone.substring(1, alone.length() - 1)
+                                + "a".repeat(18 - at)
+                                + '"')
+                        .toArray();
+                assertThat(new JsonReplies().bare(new Reply.Bulk(Bytes.of(bytes))))
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    @Test
     void errorsHaveTheirOwnKey() {
         assertThat(text(new JsonReplies().single(new Reply.Failure("ERR \"x\""), true)))
                 .isEqualTo("{\"error\":\"ERR \\\"x\\\"\"}");
