@@ -4,6 +4,7 @@ package io.meridian.server.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -41,6 +42,12 @@ final class ReloadedContext extends SslContext {
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
         return newest.get().newEngine(allocator, host, port);
+    }
+
+    /** By the context itself: BoringSSL's then takes all records of a read at once, and not one by one as the JDK. */
+    @Override
+    protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
+        return newest.get().newHandler(allocator);
     }
 
     @Override
