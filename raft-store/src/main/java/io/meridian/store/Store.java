@@ -86,6 +86,9 @@ public final class Store implements AutoCloseable {
     private final ScheduledThreadPoolExecutor alarms;
     // So does what waits for the disk, which may hang.
     private final ScheduledThreadPoolExecutor diskTimer;
+    // While that waits for a slow write, this sees in time that the disk is getting full. Threads of one pool would
+    // wake each other for each task.
+    private final ScheduledThreadPoolExecutor spaceTimer;
     private final ThreadPoolExecutor background;
     private final StalenessProbe probe;
     private final PeerChannels channels;
@@ -119,8 +122,8 @@ public final class Store implements AutoCloseable {
         this.timers = new ScheduledThreadPoolExecutor(1, threads("meridian-store-timer"));
         this.timers.setRemoveOnCancelPolicy(true);
         this.alarms = new ScheduledThreadPoolExecutor(1, threads("meridian-store-alarm"));
-        // Two: while one waits for a slow write, the other sees in time that the disk is getting full.
-        this.diskTimer = new ScheduledThreadPoolExecutor(2, threads("meridian-store-disk"));
+        this.diskTimer = new ScheduledThreadPoolExecutor(1, threads("meridian-store-disk"));
+        this.spaceTimer = new ScheduledThreadPoolExecutor(1, threads("meridian-store-space"));
         this.background = new ThreadPoolExecutor(
                 BACKGROUND_THREADS,
                 BACKGROUND_THREADS,
@@ -177,7 +180,7 @@ public final class Store implements AutoCloseable {
             int millis = options.tuning().tickMillis();
             var _ = store.timers.scheduleWithFixedDelay(store::tick, millis, millis, TimeUnit.MILLISECONDS);
             var _ = store.diskTimer.scheduleWithFixedDelay(store::diskTick, millis, millis, TimeUnit.MILLISECONDS);
-            var _ = store.diskTimer.scheduleWithFixedDelay(store::lookAtSpace, millis, millis, TimeUnit.MILLISECONDS);
+            var _ = store.spaceTimer.scheduleWithFixedDelay(store::lookAtSpace, millis, millis, TimeUnit.MILLISECONDS);
             return store;
         } catch (IOException failed) {
             close(lockFile);
@@ -493,6 +496,7 @@ public final class Store implements AutoCloseable {
             timers.shutdownNow();
             alarms.shutdownNow();
             diskTimer.shutdownNow();
+            spaceTimer.shutdownNow();
             probe.close();
             background.shutdown();
         } finally {
