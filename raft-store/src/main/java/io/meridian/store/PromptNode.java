@@ -47,6 +47,13 @@ class PromptNode extends NodeImpl {
         }
     }
 
+    /** Has the node use this log manager; to be called while it starts, see {@link RaftStorage#beforeLogOpens}. */
+    void logManager(LogManager own) {
+        if (LOG_MANAGER.getAndSet(this, own) == null) {
+            throw new IllegalStateException("this version of JRaft makes its log manager later");
+        }
+    }
+
     /**
      * Cuts the log off at the newest snapshot. Otherwise the log since the one before it is kept, for replicas that are
      * behind: they then need the snapshot. Waits for the disk.

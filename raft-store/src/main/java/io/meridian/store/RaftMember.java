@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.time.NodeClock;
@@ -211,6 +212,7 @@ final class RaftMember implements Supplier<Node> {
         }
         transport.answerTerm(raftName, folder.seat(), storage::term);
         transport.guardEntries(raftName, guard::refusal);
+        storage.beforeLogOpens(() -> node.logManager(new WakingLog(this::replicate)));
         @Nullable RuntimeException unexpected = null;
         boolean started = false;
         try {
@@ -228,6 +230,13 @@ final class RaftMember implements Supplier<Node> {
                                     : "its log or its snapshot is unusable, the lines before say why"),
                     unexpected);
         }
+    }
+
+    /** Has a replicator go on, by the thread that sends to its node if that may wait, else by one of JRaft's pool. */
+    private void replicate(String toNode, Runnable replicator) {
+        transport.threadOfEntriesTo(toNode).ifPresentOrElse(thread -> thread.execute(replicator), () -> {
+            var _ = ThreadPoolsFactory.runInThread(raftName, replicator);
+        });
     }
 
     /** Stops JRaft's node, but waits for a while only: its join never returns when it could not open the log. */

@@ -3,6 +3,7 @@ package io.meridian.store;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -25,6 +26,7 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
     private volatile @Nullable TailLogStorage log;
     private volatile @Nullable VoteFile votes;
     private volatile @Nullable String problem;
+    private volatile Runnable beforeLogOpens = () -> {};
     // The replica's term, raised before it is recorded, and so before any vote that is given in it.
     private volatile long term;
 
@@ -104,6 +106,18 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
     @Nullable
     String problem() {
         return problem;
+    }
+
+    /** Has an action run when JRaft's node has made its log manager, and has neither opened it nor handed it on. */
+    void beforeLogOpens(Runnable action) {
+        beforeLogOpens = action;
+    }
+
+    // NodeImpl.initLogStorage asks for this between the two, and nobody else does.
+    @Override
+    public LogEntryCodecFactory createLogEntryCodecFactory() {
+        beforeLogOpens.run();
+        return super.createLogEntryCodecFactory();
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class InboundStream implements StreamObserver<RaftFrame>, Connection {
     private static final Logger LOG = LoggerFactory.getLogger(InboundStream.class);
 
-    /** Takes the node's streams and their requests. Requests come in order, on an event loop, and must not block it. */
+    /** Takes the node's streams and their requests. Requests come in order, on an event loop that may be shared. */
     interface Listener {
         void opened(InboundStream stream);
 

@@ -174,13 +174,12 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
         }
         try {
             FrameReader.Received received = reader.accept(frame);
-            if (received != null) {
-                PendingCall waiting = pending.remove(received.call());
-                if (waiting != null) { // else the reply came after its timeout
-                    waiting.reply(received.message());
-                }
-            }
+            PendingCall waiting = received == null ? null : pending.remove(received.call());
+            // Before the callback, which may run here and take its time.
             silentSinceNanos = pending.isEmpty() ? 0 : System.nanoTime();
+            if (received != null && waiting != null) { // else more is to come, or the reply came after its timeout
+                waiting.reply(received.message());
+            }
         } catch (InvalidProtocolBufferException e) {
             end(Status.INTERNAL
                     .withDescription("the peer sent what is no reply")

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -51,12 +52,18 @@ public final class PeerChannels {
      * @param inboundMessageBytesMax a longer message from the peer fails its call
      */
     public Optional<ManagedChannel> open(String peer, int inboundMessageBytesMax) {
-        return addresses.find(peer).map(address -> open(peer, address, inboundMessageBytesMax));
+        return open(peer, inboundMessageBytesMax, threads.eventLoops());
     }
 
-    private ManagedChannel open(String peer, PeerAddresses.HostPort address, int inboundMessageBytesMax) {
+    /** The same on one of these event loops. */
+    Optional<ManagedChannel> open(String peer, int inboundMessageBytesMax, EventLoopGroup loops) {
+        return addresses.find(peer).map(address -> open(peer, address, inboundMessageBytesMax, loops));
+    }
+
+    private ManagedChannel open(
+            String peer, PeerAddresses.HostPort address, int inboundMessageBytesMax, EventLoopGroup loops) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port())
-                .eventLoopGroup(threads.eventLoops())
+                .eventLoopGroup(loops)
                 .channelFactory(() -> socket(peer))
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .withOption(ChannelOption.TCP_NODELAY, true)

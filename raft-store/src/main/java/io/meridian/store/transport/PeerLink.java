@@ -10,6 +10,9 @@ import io.meridian.proto.RaftLane;
 import io.meridian.proto.RaftMessageKind;
 import io.meridian.proto.Welcome;
 import io.meridian.store.timer.CoarseTimer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,7 +39,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
             PeerChannels channels,
             TransportOptions options,
             TransportCounters counters,
-            Executor control) {}
+            TransportThreads threads) {}
 
     private final Context context;
     private final String peer;
@@ -47,6 +50,8 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     private volatile @Nullable OutboundStream stream;
     // As the peer told them when it welcomed the stream.
     private volatile NodeLevels levels = NodeLevels.NONE;
+    // That of all streams of a lane for entries, from the first attempt on; null where they share one with others.
+    private volatile @Nullable EventLoop loop;
     private volatile boolean isClosed;
     private boolean isWaiting; // for the pause before the next attempt
     private int failures; // attempts in a row without a welcome
@@ -77,6 +82,12 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     /** The group levels that the peer takes; {@link NodeLevels#NONE} while there is no stream to it. */
     NodeLevels levels() {
         return levels;
+    }
+
+    /** The thread that serves this link alone, and so may wait; null where there is none. */
+    @Nullable
+    Executor dedicatedThread() {
+        return loop;
     }
 
     /** Starts an attempt unless there is a stream, an attempt, or a pause before one. */
@@ -119,12 +130,18 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     @Override
     public void close() {
         OutboundStream current;
+        EventLoop dedicated;
         synchronized (this) {
             isClosed = true;
             current = stream;
+            dedicated = loop;
+            loop = null;
         }
         if (current != null) {
             current.end(Status.CANCELLED.withDescription("this node closes the link"));
+        }
+        if (dedicated != null) {
+            context.threads().dedicated().giveBack(dedicated);
         }
     }
 
@@ -142,13 +159,22 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
     }
 
     private void attempt() {
-        Optional<ManagedChannel> channel = context.channels().open(peer, Frames.FRAME_BYTES_MAX);
+        if (lane == RaftLane.RAFT_LANE_ENTRIES && loop == null) {
+            loop = context.threads().dedicated().take().orElse(null);
+        }
+        EventLoopGroup loops =
+                Objects.requireNonNullElse(loop, context.threads().eventLoops());
+        Optional<ManagedChannel> channel = context.channels().open(peer, Frames.FRAME_BYTES_MAX, loops);
         if (channel.isEmpty()) {
             failed("its address is not known", false);
             return;
         }
-        OutboundStream opening =
-                new OutboundStream(channel.get(), this, context.options(), context.counters(), context.control());
+        OutboundStream opening = new OutboundStream(
+                channel.get(),
+                this,
+                context.options(),
+                context.counters(),
+                context.threads().control());
         stream = opening;
         opening.open(context.self(), peer, lane);
     }
@@ -212,7 +238,7 @@ final class PeerLink implements OutboundStream.Listener, AutoCloseable {
 
     private void resumeSoon() {
         try {
-            context.control().execute(this::resume);
+            context.threads().control().execute(this::resume);
         } catch (RejectedExecutionException e) {
             // The queue is full: try later. Or the process is stopping, and the link with it.
             if (!isClosed) {

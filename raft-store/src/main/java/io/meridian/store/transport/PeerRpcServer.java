@@ -19,6 +19,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
+import io.meridian.proto.RaftLane;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,8 @@ final class PeerRpcServer implements RpcServer {
     private final Map<String, RpcProcessor<Message>> byRequest = new ConcurrentHashMap<>();
     private final List<ConnectionClosedEventListener> closedListeners = new CopyOnWriteArrayList<>();
     private final Map<String, Function<AppendEntriesRequest, @Nullable String>> guards = new ConcurrentHashMap<>();
+    // A lock for each node that has sent entries.
+    private final Map<String, Object> senders = new ConcurrentHashMap<>();
     private final AppendEntriesRequestProcessor appendEntries;
     private final Executor control;
     private volatile boolean isStarted = true;
@@ -112,7 +115,10 @@ final class PeerRpcServer implements RpcServer {
         closedListeners.forEach(listener -> listener.onClosed(stream.from(), stream));
     }
 
-    /** Hands a request to its executor; called in the order in which requests came, and does not block. */
+    /**
+     * Hands a request to its executor; called in the order in which requests came. It does not block, but for entries
+     * on a dedicated loop: these are taken there.
+     */
     void dispatch(InboundStream stream, FrameReader.Received request) {
         Message message = request.message();
         RpcProcessor<Message> processor = byRequest.get(message.getClass().getName());
@@ -120,20 +126,34 @@ final class PeerRpcServer implements RpcServer {
             stream.reply(request.call(), error(RaftError.EPERM, "not answered here: " + request.kind()));
             return;
         }
-        Executor executor = executorOf(processor, message);
-        RpcContext context = new Call(stream, request.call());
+        Call call = new Call(stream, request.call());
         try {
-            executor.execute(() -> {
-                String refusal = message instanceof AppendEntriesRequest entries ? refusal(entries) : null;
-                if (refusal == null) {
-                    processor.handleRequest(context, message);
-                } else {
-                    stream.reply(request.call(), error(RaftError.EPERM, refusal));
-                }
-            });
+            if (stream.lane() != RaftLane.RAFT_LANE_ENTRIES || !(message instanceof AppendEntriesRequest entries)) {
+                executorOf(processor, message).execute(() -> handle(processor, call, message));
+            } else if (DedicatedLoops.isCurrent()) {
+                take(processor, call, entries);
+            } else {
+                executorOf(processor, message).execute(() -> take(processor, call, entries));
+            }
         } catch (RejectedExecutionException e) {
             LOG.warn("No thread takes {} from {}", request.kind(), stream.from());
             stream.reply(request.call(), error(RaftError.EBUSY, "no thread takes the request"));
+        }
+    }
+
+    /** JRaft numbers a peer's entries without a lock, and its last stream may still be at work on another thread. */
+    private void take(RpcProcessor<Message> processor, Call call, AppendEntriesRequest entries) {
+        synchronized (senders.computeIfAbsent(call.stream.from(), _ -> new Object())) {
+            handle(processor, call, entries);
+        }
+    }
+
+    private void handle(RpcProcessor<Message> processor, Call call, Message message) {
+        String refusal = message instanceof AppendEntriesRequest entries ? refusal(entries) : null;
+        if (refusal == null) {
+            processor.handleRequest(call, message);
+        } else {
+            call.sendResponse(error(RaftError.EPERM, refusal));
         }
     }
 

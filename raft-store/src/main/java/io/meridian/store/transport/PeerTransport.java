@@ -23,6 +23,7 @@ import io.meridian.proto.TermRequest;
 import io.meridian.proto.TermResponse;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -85,7 +86,7 @@ public final class PeerTransport implements AutoCloseable {
         control = threads.control();
         acknowledgements = threads.acknowledgements();
         gate = new PeerGate(self);
-        linkContext = new PeerLink.Context(self, gate, channels, options, counters, control);
+        linkContext = new PeerLink.Context(self, gate, channels, options, counters, threads);
         rpcServer = new PeerRpcServer(threads);
         pusher = new CommitPusher(this::tellEntries, counters);
         stopListening = addresses.onChange(this::addressChanged);
@@ -224,6 +225,14 @@ public final class PeerTransport implements AutoCloseable {
         rpcServer.guard(group, null);
         told.remove(group);
         pusher.forgetGroup(group);
+    }
+
+    /**
+     * The thread that writes entries to a node and reads its answers, where it does nothing else: work that is given to
+     * it may wait, and holds up only these. Empty where a thread is shared.
+     */
+    public Optional<Executor> threadOfEntriesTo(String node) {
+        return Optional.ofNullable(link(node, RaftLane.RAFT_LANE_ENTRIES).dedicatedThread());
     }
 
     /** Whether votes and heartbeats can be sent to the node now. */

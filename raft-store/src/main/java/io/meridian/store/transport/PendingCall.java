@@ -29,8 +29,14 @@ final class PendingCall {
         timeout = wheelTimeout;
     }
 
+    /** Runs the callback: on this thread where that may wait, else on the callback's executor. */
     void reply(Message reply) {
-        finish(() -> callback.complete(reply, null));
+        if (DedicatedLoops.isCurrent()) {
+            discard();
+            callback.complete(reply, null);
+        } else {
+            finish(() -> callback.complete(reply, null));
+        }
     }
 
     void fail(RemotingException reason) {

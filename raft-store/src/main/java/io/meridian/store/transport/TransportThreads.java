@@ -3,6 +3,9 @@ package io.meridian.store.transport;
 
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -26,16 +29,42 @@ public final class TransportThreads implements AutoCloseable {
     private static final int FILE_THREADS = 4;
     private static final int INSTALL_THREADS = 64;
     private static final int QUEUED_MAX = 16_384;
+    /** Enough for a node with a dozen peers: one for the entries to each, and one for each connection from them. */
+    private static final int DEDICATED_MAX = 64;
 
+    private final DedicatedLoops dedicated;
     private final EventLoopGroup eventLoops;
     private final ThreadPoolExecutor control;
     private final ThreadPoolExecutor files;
     private final ThreadPoolExecutor installs;
     private final FixedThreadsExecutorGroup acknowledgements;
 
-    private TransportThreads(int eventLoopThreads) {
-        eventLoops = new MultiThreadIoEventLoopGroup(
-                eventLoopThreads, new DefaultThreadFactory("meridian-peer-io", true), NioIoHandler.newFactory());
+    /** The shared loops, which pass a connection that was accepted on to a dedicated one where there is one. */
+    private static final class SharedLoops extends MultiThreadIoEventLoopGroup {
+        private final DedicatedLoops dedicated;
+
+        SharedLoops(int threads, DedicatedLoops dedicated) {
+            super(threads, new DefaultThreadFactory("meridian-peer-io", true), NioIoHandler.newFactory());
+            this.dedicated = dedicated;
+        }
+
+        // Each of them, because only its first frame tells whether it carries entries, and gRPC cannot move it then.
+        @Override
+        public ChannelFuture register(Channel channel) {
+            boolean isAccepted = channel.parent() != null;
+            EventLoop loop = isAccepted ? dedicated.take().orElse(null) : null;
+            if (loop == null) {
+                return super.register(channel);
+            }
+            ChannelFuture registered = loop.register(channel);
+            var _ = channel.closeFuture().addListener(_ -> dedicated.giveBack(loop));
+            return registered;
+        }
+    }
+
+    private TransportThreads(int eventLoopThreads, int dedicatedMax) {
+        dedicated = new DedicatedLoops(dedicatedMax);
+        eventLoops = new SharedLoops(eventLoopThreads, dedicated);
         control = pool("meridian-peer-control", CONTROL_THREADS, QUEUED_MAX);
         files = pool("meridian-peer-files", FILE_THREADS, QUEUED_MAX);
         installs = pool("meridian-peer-install", INSTALL_THREADS, QUEUED_MAX);
@@ -43,12 +72,21 @@ public final class TransportThreads implements AutoCloseable {
                 Math.max(2, Runtime.getRuntime().availableProcessors()), "meridian-append", QUEUED_MAX, true);
     }
 
-    /** Starts the threads; the caller closes them after every transport and server that uses them. */
+    /** Starts the threads of one node; the caller closes them after every transport and server that uses them. */
     public static TransportThreads start(int eventLoopThreads) {
-        return new TransportThreads(eventLoopThreads);
+        return new TransportThreads(eventLoopThreads, DEDICATED_MAX);
     }
 
-    /** Event loops for connections between nodes, on both ends. */
+    /** The same for many nodes in one process, which have hundreds of connections: none gets a thread of its own. */
+    public static TransportThreads startForMany(int eventLoopThreads) {
+        return new TransportThreads(eventLoopThreads, 0);
+    }
+
+    DedicatedLoops dedicated() {
+        return dedicated;
+    }
+
+    /** Event loops for connections between nodes, on both ends; a server's get dedicated ones, while there are any. */
     public EventLoopGroup eventLoops() {
         return eventLoops;
     }
@@ -66,7 +104,10 @@ public final class TransportThreads implements AutoCloseable {
         return installs;
     }
 
-    /** Handles the answers to entries; one pool, or each replica would make its own. */
+    /**
+     * Handles answers to heartbeats, and those to entries that a shared loop has read; one pool, or each replica would
+     * make its own.
+     */
     FixedThreadsExecutorGroup acknowledgements() {
         return acknowledgements;
     }
@@ -77,6 +118,7 @@ public final class TransportThreads implements AutoCloseable {
         files.shutdown();
         installs.shutdownNow();
         acknowledgements.shutdownGracefully();
+        dedicated.close();
         eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }
 

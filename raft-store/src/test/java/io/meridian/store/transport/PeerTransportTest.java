@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.CliRequests;
 import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -20,6 +21,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,13 +37,17 @@ import org.junit.jupiter.api.Test;
 class PeerTransportTest {
     private static final PingRequest PING =
             PingRequest.newBuilder().setSendTimestamp(1).build();
+    private static final ErrorResponse FINE =
+            ErrorResponse.newBuilder().setErrorCode(0).build();
 
+    private final CompletableFuture<Boolean> diskWorks = new CompletableFuture<>();
     private final TransportThreads threads = TransportThreads.start(2);
     private final PeerAddresses addresses = new PeerAddresses();
     private final List<TestPeers> started = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
+        diskWorks.complete(true);
         started.forEach(TestPeers::close);
         threads.close();
     }
@@ -221,6 +228,93 @@ class PeerTransportTest {
 
         eventually("all have come", () -> indices.size() == 200);
         assertThat(indices).isSorted();
+    }
+
+    @Test
+    void entriesAreTakenWhereTheyAreReadAndWhileTheyWaitHoldUpNobodyElse() throws Exception {
+        TestPeers a = start("test", "a");
+        TestPeers b = start("test", "b");
+        TestPeers c = start("test", "c");
+        List<Boolean> wasDedicated = new CopyOnWriteArrayList<>();
+        b.transport().rpcServer().registerProcessor(processor(AppendEntriesRequest.class, (context, _) -> {
+            wasDedicated.add(DedicatedLoops.isCurrent());
+            if (context.getRemoteAddress().equals("a")) {
+                diskWorks.join();
+            }
+            context.sendResponse(FINE);
+        }));
+        eventually(
+                "all are connected",
+                () -> a.transport().isReady("b") && c.transport().isReady("b"));
+
+        CompletableFuture<Object> held = call(a, "b", entries(1, 10), 60_000);
+        eventually("the entries wait", () -> wasDedicated.size() == 1);
+
+        assertThat(call(a, "b", PING, 60_000).get(60, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
+        assertThat(call(c, "b", entries(1, 10), 60_000).get(60, TimeUnit.SECONDS))
+                .isEqualTo(FINE);
+        assertThat(held).isNotDone();
+        assertThat(wasDedicated).containsExactly(true, true);
+    }
+
+    @Test
+    void anAnswerToEntriesIsHandledByTheThreadThatSendsThem() throws Exception {
+        TestPeers a = start("test", "a");
+        TestPeers b = start("test", "b");
+        b.transport()
+                .rpcServer()
+                .registerProcessor(processor(AppendEntriesRequest.class, (context, _) -> context.sendResponse(FINE)));
+        eventually("a is connected", () -> a.transport().isReady("b"));
+        CompletableFuture<Thread> handler = new CompletableFuture<>();
+        InvokeCallback waits = new InvokeCallback() {
+            @Override
+            public void complete(Object result, Throwable error) {
+                handler.complete(Thread.currentThread());
+                diskWorks.join();
+            }
+
+            @Override
+            public Executor executor() {
+                return threads.control();
+            }
+        };
+        Thread sender = CompletableFuture.supplyAsync(
+                        Thread::currentThread,
+                        a.transport().threadOfEntriesTo("b").orElseThrow())
+                .get(60, TimeUnit.SECONDS);
+
+        a.transport().call("b", entries(1, 10), waits, 60_000);
+
+        assertThat(handler.get(60, TimeUnit.SECONDS)).isSameAs(sender);
+        assertThat(call(a, "b", PING, 60_000).get(60, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
+    }
+
+    @Test
+    void entriesOfANewStreamWaitForThoseOfTheOldOne() throws Exception {
+        TestPeers a = start("test", "a");
+        TestPeers b = start("test", "b");
+        List<Thread> takers = new CopyOnWriteArrayList<>();
+        b.transport().rpcServer().registerProcessor(processor(AppendEntriesRequest.class, (context, _) -> {
+            takers.add(Thread.currentThread());
+            diskWorks.join();
+            context.sendResponse(FINE);
+        }));
+        eventually("a is connected", () -> a.transport().isReady("b"));
+        var _ = call(a, "b", entries(1, 10), 60_000);
+        eventually("the first entries wait", () -> takers.size() == 1);
+        a.transport().reconnect("b", "for the test");
+        eventually("a is connected again", () -> a.transport().isReady("b"));
+
+        CompletableFuture<Object> second = call(a, "b", entries(2, 10), 60_000);
+
+        eventually(
+                "a thread waits for the first one",
+                () -> Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                        .anyMatch(thread ->
+                                thread.getLockOwnerId() == takers.getFirst().threadId()));
+        assertThat(takers).hasSize(1);
+        diskWorks.complete(true);
+        assertThat(second.get(60, TimeUnit.SECONDS)).isEqualTo(FINE);
     }
 
     @Test

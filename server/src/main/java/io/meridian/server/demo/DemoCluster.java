@@ -77,7 +77,7 @@ public final class DemoCluster implements AutoCloseable {
         requireFreePorts(settings);
         int threads = Runtime.getRuntime().availableProcessors();
         DemoCluster cluster =
-                new DemoCluster(settings, data, TransportThreads.start(threads), EventLoops.start(threads));
+                new DemoCluster(settings, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
         try {
             cluster.startNodes();
             return cluster;

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
+import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
+import com.alipay.sofa.jraft.util.ThreadId;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * JRaft's log manager, but a replicator that waits for entries goes on where its owner says: on the thread that writes
+ * them to its peer. JRaft would wake a thread of a pool, which then wakes that one (ADR 0049). For any thread.
+ *
+ * <p>It does not go on on the thread that appends. That one holds the node's lock, and a replicator may have to read
+ * from the disk.
+ */
+final class WakingLog extends LogManagerImpl {
+    /** JRaft tells nobody whom a replicator sends to. */
+    private static final VarHandle OPTIONS = options();
+
+    private final BiConsumer<String, Runnable> threadOfNode;
+    // By the numbers that they were given; the lock for lastNumber, too.
+    private final Map<Long, Waiter> waiters = new HashMap<>();
+    private long lastNumber;
+
+    /** A replicator that has sent all there is. */
+    private record Waiter(NewLogCallback callback, ThreadId replicator) implements Runnable {
+        String node() {
+            return ((ReplicatorOptions) OPTIONS.get((Replicator) replicator.getData()))
+                    .getPeerId()
+                    .getIp();
+        }
+
+        @Override
+        public void run() {
+            var _ = callback.onNewLog(replicator, RaftError.SUCCESS.getNumber());
+        }
+    }
+
+    /** @param threadOfNode has another thread run the work for a node, and does not wait */
+    WakingLog(BiConsumer<String, Runnable> threadOfNode) {
+        this.threadOfNode = threadOfNode;
+    }
+
+    private static VarHandle options() {
+        try {
+            return MethodHandles.privateLookupIn(Replicator.class, MethodHandles.lookup())
+                    .findVarHandle(Replicator.class, "options", ReplicatorOptions.class);
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of JRaft keeps a replicator's options elsewhere", changed);
+        }
+    }
+
+    /** @return the number for {@link #removeWaiter}; 0 where the log has changed already, and the callback is due */
+    @Override
+    public long wait(long lastIndexKnown, NewLogCallback callback, Object replicator) {
+        Waiter waiter = new Waiter(callback, (ThreadId) replicator);
+        // An append raises the index before it takes this lock: either it finds the waiter, or the waiter its index.
+        synchronized (waiters) {
+            if (getLastLogIndex() == lastIndexKnown) {
+                waiters.put(++lastNumber, waiter);
+                return lastNumber;
+            }
+        }
+        wake(waiter);
+        return 0;
+    }
+
+    @Override
+    public boolean removeWaiter(long number) {
+        synchronized (waiters) {
+            return waiters.remove(number) != null;
+        }
+    }
+
+    @Override
+    public void appendEntries(List<LogEntry> entries, StableClosure done) {
+        super.appendEntries(entries, done);
+        List<Waiter> woken;
+        synchronized (waiters) {
+            woken = List.copyOf(waiters.values());
+            waiters.clear();
+        }
+        woken.forEach(this::wake);
+    }
+
+    private void wake(Waiter waiter) {
+        threadOfNode.accept(waiter.node(), waiter);
+    }
+}
