@@ -4,7 +4,6 @@ package io.meridian.bench.compare;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,8 +17,6 @@ import java.util.stream.Collectors;
  */
 final class BesideStage implements Stage {
     private static final int PAIRS = 8;
-    /** A run before each turn that is not measured: a side that has just rested is slow at first. */
-    private static final Duration LEAD_IN = Duration.ofMillis(500);
 
     private final Plan plan;
     private final List<Build> builds;
@@ -36,9 +33,7 @@ final class BesideStage implements Stage {
     /** One of the two builds under a load. */
     private record Turn(Side side, Trial trial) {
         private Sample take(Recorder recorder, Plan plan, Load load) throws IOException, InterruptedException {
-            trial.prepare();
-            var _ = trial.run(LEAD_IN);
-            return recorder.sample(load, side.region.pids(), trial, () -> trial.run(plan.turn()));
+            return recorder.turn(load, side.region.pids(), trial, plan.turn());
         }
     }
 
@@ -93,7 +88,7 @@ final class BesideStage implements Stage {
             for (Side side : sides) {
                 current = side;
                 Trial trial = side.trials.of(load);
-                Recorder.warmUp(trial, plan.slice(load));
+                Recorder.warmUp(trial, load, side.region.pids(), plan);
                 turns.add(new Turn(side, trial));
             }
             for (int pair = 0; pair < PAIRS; pair++) {

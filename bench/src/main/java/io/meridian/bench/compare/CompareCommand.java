@@ -5,6 +5,7 @@ import io.meridian.bench.MarkedSection;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.MeasuringOptions;
 import io.meridian.bench.machine.NoisyMachineException;
+import io.meridian.bench.system.Cores;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,8 +56,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "How long each load runs at least before it is measured: it goes on while it gets faster,"
-                    + " for six times that at most. Default: 30.")
+            description = "How long each load runs at least before it is measured: it goes on while it gets faster"
+                    + " or is compiled, for six times that at most. Default: 30.")
     private int warmUp;
 
     @Option(
@@ -76,10 +77,22 @@ public final class CompareCommand implements Callable<Integer> {
     private @Nullable Path beside;
 
     @Option(
+            names = "--in-turns",
+            description = "Starts all systems at once and lets their loads take short turns, instead of measuring one"
+                    + " after the other: for a machine whose speed changes from minute to minute.")
+    private boolean isInTurns;
+
+    @Option(
             names = "--threads",
             defaultValue = "2",
             description = "How many threads of redis-benchmark make the load, the same for all. Default: 2.")
     private int threads;
+
+    @Option(
+            names = "--own-cores",
+            description = "Puts each node on a core of its own, and the load on the others, where there are four at"
+                    + " least. Redis and Valkey get the cores of all three nodes.")
+    private boolean wantsOwnCores;
 
     @Option(
             names = "--markdown",
@@ -114,12 +127,19 @@ public final class CompareCommand implements Callable<Integer> {
         }
         requirePrograms(plan.wanted());
         PrintWriter progress = spec.commandLine().getErr();
+        // Before this process is left with fewer cores.
+        String machine = Machine.description();
+        Cores cores = wantsOwnCores ? Cores.dealt() : Cores.SHARED;
+        if (wantsOwnCores && cores.equals(Cores.SHARED)) {
+            progress.printf("meridian bench: --own-cores needs %d cores, so here all share all%n", Cores.NEEDED);
+        }
+        cores.use();
         try {
             Recorder recorder = new Comparison(plan, progress).run();
             Tables report = plan.earlier().isEmpty()
                     ? new Report(plan.rows(), recorder.figures(), recorder.failures())
                     : new BesideReport(plan, recorder.figures(), recorder.failures());
-            String text = report.markdown(heading(plan, recorder));
+            String text = report.markdown(heading(plan, recorder, machine + ", " + cores.description()));
             spec.commandLine().getOut().println(text);
             spec.commandLine().getOut().flush();
             if (markdown != null) {
@@ -153,6 +173,7 @@ public final class CompareCommand implements Callable<Integer> {
                 threads,
                 build,
                 earlier,
+                isInTurns,
                 data == null ? root.resolve("bench/target/compare") : data.toAbsolutePath(),
                 keeps,
                 javaOpts(build, earlier),
@@ -237,7 +258,8 @@ public final class CompareCommand implements Callable<Integer> {
         if (recorder.isDisturbed()) {
             reasons.add("others used the machine");
         }
-        int complete = recorder.completeRounds();
+        // A round in turns has several samples of each figure.
+        int complete = Math.min(rounds, recorder.completeRounds());
         if (complete < rounds) {
             reasons.add("only %d of %d rounds measured every figure".formatted(complete, rounds));
         } else if (complete < ROUNDS_MIN) {
@@ -246,21 +268,23 @@ public final class CompareCommand implements Callable<Integer> {
         return reasons.isEmpty() ? "" : "**Not valid as a measurement**: " + String.join("; ", reasons) + ". ";
     }
 
-    private String heading(Plan plan, Recorder recorder) {
+    private String heading(Plan plan, Recorder recorder, String machine) {
         return validity(recorder, plan.rounds())
                 + String.format(
                         Locale.ROOT,
-                        "Measured on %s by `bin/meridian bench compare%s --rounds %d --seconds %d --warm-up %d"
+                        "Measured on %s by `bin/meridian bench compare%s%s%s --rounds %d --seconds %d --warm-up %d"
                                 + " --threads %d%s` on %s, %s; the most that other processes used during a measurement:"
                                 + " %.2f cores.",
                         LocalDate.now(ZoneOffset.UTC),
                         plan.earlier().isEmpty() ? "" : " --beside FOLDER",
+                        isInTurns ? " --in-turns" : "",
+                        wantsOwnCores ? " --own-cores" : "",
                         rounds,
                         seconds,
                         warmUp,
                         threads,
                         only.isEmpty() ? "" : " --only " + String.join(",", only),
-                        Machine.description(),
+                        machine,
                         plan.nodesHaveCache()
                                 ? "nodes with the ahead-of-time cache"
                                 : "nodes without an ahead-of-time cache",

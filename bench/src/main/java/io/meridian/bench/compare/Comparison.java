@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the systems one after the other, in every round; only two builds of Meridian run at once. */
+/** Runs the stages one after the other, in every round. */
 final class Comparison {
     private final Plan plan;
     private final PrintWriter progress;
@@ -27,14 +27,15 @@ final class Comparison {
     }
 
     static List<Stage> stages(Plan plan) {
-        return plan.earlier().map(earlier -> inTurn(plan, earlier)).orElseGet(() -> oneByOne(plan));
+        return plan.earlier().map(earlier -> besideEarlier(plan, earlier)).orElseGet(() -> besideOthers(plan));
     }
 
-    private static List<Stage> oneByOne(Plan plan) {
-        List<Stage> stages = new ArrayList<>();
-        stages.add(new MeridianStage(plan));
-        RedisPeer.ALL.forEach(redis -> stages.add(new RedisStage(plan, redis)));
-        stages.add(new EtcdStage(plan));
+    private static List<Stage> besideOthers(Plan plan) {
+        List<LoadStage> systems = new ArrayList<>();
+        systems.add(new MeridianStage(plan));
+        RedisPeer.ALL.forEach(redis -> systems.add(new RedisStage(plan, redis)));
+        systems.add(new EtcdStage(plan));
+        List<Stage> stages = new ArrayList<>(plan.isInTurns() ? List.of(new TurnsStage(plan, systems)) : systems);
         stages.add(new LearnerStage(plan, plan.build()));
         stages.add(new MemoryStage(plan, plan.build()));
         RedisPeer.ALL.forEach(redis -> stages.add(new RedisMemoryStage(redis)));
@@ -45,7 +46,7 @@ final class Comparison {
     }
 
     /** The stages for two builds: both at once where they can take turns, else one right after the other. */
-    private static List<Stage> inTurn(Plan plan, Build earlier) {
+    private static List<Stage> besideEarlier(Plan plan, Build earlier) {
         return List.of(
                 new BesideStage(plan, earlier),
                 new LearnerStage(plan, plan.build()),

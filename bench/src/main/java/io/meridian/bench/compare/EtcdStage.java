@@ -18,13 +18,11 @@ import java.util.Set;
  *
  * <p>While it warms up, each load tries several numbers of connections, and is measured with the best one.
  */
-final class EtcdStage implements Stage {
+final class EtcdStage extends LoadStage {
     private static final List<Integer> CHANNELS = List.of(1, 5, 25);
 
-    private final Plan plan;
-
     EtcdStage(Plan plan) {
-        this.plan = plan;
+        super(plan);
     }
 
     @Override
@@ -43,33 +41,51 @@ final class EtcdStage implements Stage {
     }
 
     @Override
-    public void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
-        try (EtcdCluster etcd = EtcdCluster.start(folder)) {
-            // Keys for the ranges to find; etcd's time for a range does not depend on how many there are.
-            try (EtcdLoad load = load(etcd, 5)) {
-                var _ = load.put(Plan.CLIENTS, Until.after(plan.warmUp()));
-            }
-            best(recorder, Load.SET.of(ETCD), etcd, (load, until) -> load.put(Plan.CLIENTS, until));
-            try (EtcdLoad load = load(etcd, 1)) {
-                recorder.measure(
-                        Load.SET_ALONE.of(ETCD),
-                        etcd.pids(),
-                        plan,
-                        time -> OneAtATime.run(load.blockingPut(), Plan.KEYS, Until.after(time)));
-            }
-            best(recorder, Load.GET_LINEARIZABLE.of(ETCD), etcd, (load, until) -> load.range(Plan.CLIENTS, until));
+    Running start(Path folder) throws IOException, InterruptedException {
+        EtcdCluster etcd = EtcdCluster.start(folder);
+        // Keys for the ranges to find; etcd's time for a range does not depend on how many there are.
+        try (EtcdLoad load = load(etcd, 5)) {
+            var _ = load.put(Plan.CLIENTS, Until.after(plan.warmUp()));
+            return new Members(etcd);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            etcd.close();
+            throw e;
         }
     }
 
-    private void best(Recorder recorder, FigureKey key, EtcdCluster etcd, Clients clients) throws InterruptedException {
-        List<Trial> trials = CHANNELS.stream()
-                .<Trial>map(channels -> time -> {
-                    try (EtcdLoad load = load(etcd, channels)) {
-                        return clients.run(load, Until.after(time));
-                    }
-                })
-                .toList();
-        recorder.measure(key, etcd.pids(), plan, new Fastest(trials));
+    private record Members(EtcdCluster etcd) implements Running {
+        @Override
+        public List<Long> pids() {
+            return etcd.pids();
+        }
+
+        @Override
+        public Trial of(Load wanted) {
+            return switch (wanted) {
+                case SET -> best((load, until) -> load.put(Plan.CLIENTS, until));
+                case SET_ALONE -> over(1, (load, until) -> OneAtATime.run(load.blockingPut(), Plan.KEYS, until));
+                case GET_LINEARIZABLE -> best((load, until) -> load.range(Plan.CLIENTS, until));
+                default -> throw new IllegalArgumentException(wanted.title() + " is no load on etcd");
+            };
+        }
+
+        private Trial best(Clients clients) {
+            return new Fastest(
+                    CHANNELS.stream().map(channels -> over(channels, clients)).toList());
+        }
+
+        private Trial over(int channels, Clients clients) {
+            return time -> {
+                try (EtcdLoad load = load(etcd, channels)) {
+                    return clients.run(load, Until.after(time));
+                }
+            };
+        }
+
+        @Override
+        public void close() {
+            etcd.close();
+        }
     }
 
     private static EtcdLoad load(EtcdCluster etcd, int channels) {

@@ -38,6 +38,11 @@ final class Fastest implements Trial {
     }
 
     @Override
+    public Trial settled() {
+        return best;
+    }
+
+    @Override
     public Result measure(Duration time) throws IOException, InterruptedException {
         return best.measure(time);
     }

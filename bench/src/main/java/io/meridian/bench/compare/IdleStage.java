@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare;
 
+import io.meridian.bench.machine.Compilers;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.Reading;
 import io.meridian.bench.machine.Usage;
@@ -15,7 +16,7 @@ import java.util.Set;
 
 /** The demo's nine nodes in one process, with nobody connected. */
 final class IdleStage implements Stage {
-    // Time for compilers and collectors to finish the work of the start.
+    // Time for compilers and collectors to finish the work of the start; it is given again while compilers are busy.
     private static final Duration SETTLE = Duration.ofSeconds(15);
     private static final Duration TIME = Duration.ofSeconds(20);
 
@@ -41,7 +42,10 @@ final class IdleStage implements Stage {
     public void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
         try (DemoCluster demo = DemoCluster.start(build.launcher(), folder, plan.javaOpts())) {
             List<Long> servers = List.of(demo.pid());
-            Thread.sleep(SETTLE); // nothing to wait for: the time measured is one in which nothing happens
+            Compilers compilers = new Compilers(servers, plan.compilingMax());
+            do {
+                Thread.sleep(SETTLE); // nothing to wait for: the time measured is one in which nothing happens
+            } while (compilers.wereBusy());
             Usage usage;
             int tries = 0;
             do {

@@ -33,6 +33,7 @@ enum Load {
     LPOP(TypeRequests.popOfList("LPOP")),
     RPOP(TypeRequests.popOfList("RPOP")),
     SADD(TypeRequests.sadd()),
+    SADD_NEW("SADD of new members", TypeRequests.saddNew()),
     HSET(TypeRequests.hset()),
     SPOP(TypeRequests.spop()),
     ZADD(TypeRequests.zadd()),

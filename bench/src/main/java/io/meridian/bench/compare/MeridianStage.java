@@ -6,15 +6,15 @@ import static io.meridian.bench.compare.Peer.MERIDIAN;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** One region of Meridian under the loads that Redis and etcd get, too. */
-final class MeridianStage implements Stage {
-    private final Plan plan;
+final class MeridianStage extends LoadStage {
 
     MeridianStage(Plan plan) {
-        this.plan = plan;
+        super(plan);
     }
 
     @Override
@@ -28,18 +28,42 @@ final class MeridianStage implements Stage {
     }
 
     @Override
-    public void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
-        try (MeridianRegion region = MeridianRegion.start(
-                plan.build().launcher(), folder, plan.javaOpts(), false, plan.needsCertificates())) {
-            RegionTrials trials = new RegionTrials(region, folder, plan);
-            for (Load load : RegionTrials.loads()) {
-                if (recorder.wants(load.of(MERIDIAN))) {
-                    recorder.measure(load.of(MERIDIAN), region.pids(), plan, trials.of(load));
-                }
-            }
-            if (!plan.javaOpts().isEmpty()) {
+    Running start(Path folder) throws IOException, InterruptedException {
+        MeridianRegion region =
+                MeridianRegion.start(plan.build().launcher(), folder, plan.javaOpts(), false, plan.needsCertificates());
+        try {
+            return new Region(
+                    region,
+                    new RegionTrials(region, folder, plan),
+                    !plan.javaOpts().isEmpty());
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            region.close();
+            throw e;
+        }
+    }
+
+    /** @param mayRecord whether its nodes have options that may leave a file, if they are stopped in good order */
+    private record Region(MeridianRegion region, RegionTrials trials, boolean mayRecord) implements Running {
+        @Override
+        public List<Long> pids() {
+            return region.pids();
+        }
+
+        @Override
+        public Trial of(Load load) throws IOException, InterruptedException {
+            return trials.of(load);
+        }
+
+        @Override
+        public void finish() throws InterruptedException {
+            if (mayRecord) {
                 region.stop();
             }
+        }
+
+        @Override
+        public void close() {
+            region.close();
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param threads how many threads of redis-benchmark make the load
  * @param build the build that is measured
  * @param earlier a build that it is measured beside, instead of other systems
+ * @param isInTurns whether all systems run at once and take turns, and not one after the other
  * @param folder for the data of all servers
  * @param keepsData whether data and logs stay there at the end
  * @param javaOpts options for Meridian's JVMs beside those of the launcher
@@ -34,6 +35,7 @@ record Plan(
         int threads,
         Build build,
         Optional<Build> earlier,
+        boolean isInTurns,
         Path folder,
         boolean keepsData,
         String javaOpts,
@@ -59,7 +61,12 @@ record Plan(
         return slice.compareTo(SLICE_MIN) < 0 ? SLICE_MIN : slice;
     }
 
-    /** How long a turn is where two builds take turns: more of them tell more than longer ones. */
+    /** For how long at most a warm-up goes on only because servers still compile. */
+    Duration compilingMax() {
+        return warmUp.multipliedBy(6);
+    }
+
+    /** How long a turn is where builds or systems take turns: more of them tell more than longer ones. */
     Duration turn() {
         return time.dividedBy(2);
     }

@@ -2,6 +2,7 @@
 package io.meridian.bench.compare;
 
 import io.meridian.bench.load.Result;
+import io.meridian.bench.machine.Compilers;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.NoisyMachineException;
 import io.meridian.bench.machine.QuietRule;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Measures figures, and keeps them. */
 final class Recorder {
@@ -29,6 +31,8 @@ final class Recorder {
     private static final int IN_VAIN_MAX = SLICES_MIN - 1;
     private static final double FASTER = 1.02;
     private static final int TRIES = 3;
+    /** A run before each turn that is not measured: a system that has just rested is slow at first. */
+    private static final Duration LEAD_IN = Duration.ofMillis(500);
 
     private final Set<FigureKey> wanted;
     private final QuietRule quiet;
@@ -65,20 +69,34 @@ final class Recorder {
             return;
         }
         try {
-            warmUp(trial, plan.slice(key.load()));
+            warmUp(trial, key.load(), servers, plan);
             add(key, sample(key.load(), servers, trial, () -> trial.measure(plan.time())));
         } catch (IOException | IllegalStateException e) {
             fail(key, e);
         }
     }
 
-    /** Runs a load while it gets faster: a JVM compiles for a minute and more what it then runs twice as fast. */
-    static void warmUp(Trial trial, Duration slice) throws IOException, InterruptedException {
+    /** Warms servers up for a load. */
+    static void warmUp(Trial trial, Load load, Collection<Long> servers, Plan plan)
+            throws IOException, InterruptedException {
+        warmUp(trial, plan.slice(load), new Compilers(servers, plan.compilingMax())::wereBusy);
+    }
+
+    /**
+     * Runs a load while it gets faster, or is compiled: a JVM compiles for a minute and more what it then runs twice as
+     * fast, and meanwhile its rate may stand still for many slices.
+     *
+     * @param wasCompiling asked after each slice, about that one
+     */
+    static void warmUp(Trial trial, Duration slice, BooleanSupplier wasCompiling)
+            throws IOException, InterruptedException {
         double fastest = 0;
         int inVain = 0;
-        for (int slices = 0; inVain < IN_VAIN_MAX && slices < SLICES_MAX; slices++) {
+        boolean isCompiling = false;
+        for (int slices = 0; isCompiling || (inVain < IN_VAIN_MAX && slices < SLICES_MAX); slices++) {
             trial.prepare();
             double now = trial.run(slice).perSecond();
+            isCompiling = wasCompiling.getAsBoolean();
             if (now > fastest * FASTER) {
                 fastest = now;
                 inVain = 0;
@@ -107,6 +125,14 @@ final class Recorder {
                         percentiles(result));
             }
         }
+    }
+
+    /** Takes a sample of a warm load that takes turns with others. */
+    Sample turn(Load load, Collection<Long> servers, Trial trial, Duration time)
+            throws IOException, InterruptedException {
+        trial.prepare();
+        var _ = trial.run(LEAD_IN);
+        return sample(load, servers, trial, () -> trial.run(time));
     }
 
     private static String percentiles(Result result) {

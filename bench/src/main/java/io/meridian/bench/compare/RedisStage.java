@@ -18,18 +18,17 @@ import java.util.stream.Collectors;
  *
  * <p>Where there is a choice of options, a server is started with each, and for each load the fastest counts.
  */
-final class RedisStage implements Stage {
+final class RedisStage extends LoadStage {
     /** The loads of redis-benchmark on Meridian that Redis has commands for, too. */
     private static final List<Load> LOADS = Arrays.stream(Load.values())
             .filter(load ->
                     load.request().filter(request -> !request.isLinearizable()).isPresent())
             .toList();
 
-    private final Plan plan;
     private final RedisPeer redis;
 
     RedisStage(Plan plan, RedisPeer redis) {
-        this.plan = plan;
+        super(plan);
         this.redis = redis;
     }
 
@@ -73,7 +72,7 @@ final class RedisStage implements Stage {
     }
 
     @Override
-    public void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
+    Running start(Path folder) throws IOException, InterruptedException {
         List<RedisServer> servers = new ArrayList<>();
         try {
             for (List<String> choice : redis.options()) {
@@ -82,15 +81,29 @@ final class RedisStage implements Stage {
                 RespLoad.fill(server.target(), Plan.CLIENTS, Plan.KEYS, Plan.VALUE_BYTES);
                 server.pause();
             }
-            List<Long> pids = servers.stream().map(RedisServer::pid).toList();
-            for (Load load : LOADS) {
-                Request request = load.requestOfRedis().orElseThrow();
-                List<Trial> trials = servers.stream()
-                        .<Trial>map(server -> new Alone(server, new BenchmarkTrial(server.target(), request, plan)))
-                        .toList();
-                recorder.measure(load.of(redis.peer()), pids, plan, new Fastest(trials));
-            }
-        } finally {
+            return new Servers(servers, plan);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            servers.forEach(RedisServer::close);
+            throw e;
+        }
+    }
+
+    private record Servers(List<RedisServer> servers, Plan plan) implements Running {
+        @Override
+        public List<Long> pids() {
+            return servers.stream().map(RedisServer::pid).toList();
+        }
+
+        @Override
+        public Trial of(Load load) {
+            Request request = load.requestOfRedis().orElseThrow();
+            return new Fastest(servers.stream()
+                    .<Trial>map(server -> new Alone(server, new BenchmarkTrial(server.target(), request, plan)))
+                    .toList());
+        }
+
+        @Override
+        public void close() {
             servers.forEach(RedisServer::close);
         }
     }

@@ -34,6 +34,7 @@ final class RegionTrials {
     private static final Map<Load, Maker> MAKERS = makers();
 
     private final MeridianRegion.Node leader;
+    private final List<Long> servers;
     private final Path folder;
     private final Plan plan;
     private boolean isWarm;
@@ -45,6 +46,7 @@ final class RegionTrials {
      */
     RegionTrials(MeridianRegion region, Path folder, Plan plan) throws IOException, InterruptedException {
         this.leader = region.leader();
+        this.servers = region.pids();
         this.folder = folder;
         this.plan = plan;
         RespLoad.fill(leader.target(), Plan.CLIENTS, Plan.KEYS, Plan.VALUE_BYTES);
@@ -79,8 +81,8 @@ final class RegionTrials {
     Trial of(Load load) throws IOException, InterruptedException {
         if (load.isOfTypes() && !isWarm) {
             isWarm = true;
-            Recorder.warmUp(of(Load.SET_PIPELINED), plan.slice(Load.SET_PIPELINED));
-            Recorder.warmUp(of(Load.GET_PIPELINED), plan.slice(Load.GET_PIPELINED));
+            Recorder.warmUp(of(Load.SET_PIPELINED), Load.SET_PIPELINED, servers, plan);
+            Recorder.warmUp(of(Load.GET_PIPELINED), Load.GET_PIPELINED, servers, plan);
         }
         Maker maker = MAKERS.get(load);
         if (maker == null) {

@@ -71,6 +71,7 @@ enum Row {
     LPOP(Load.LPOP),
     RPOP(Load.RPOP),
     SADD(Load.SADD),
+    SADD_NEW(Load.SADD_NEW),
     HSET(Load.HSET),
     SPOP(Load.SPOP),
     ZADD(Load.ZADD),

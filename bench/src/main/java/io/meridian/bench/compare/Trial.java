@@ -13,6 +13,11 @@ interface Trial {
     /** Runs for so long; may leave out the percentiles. */
     Result run(Duration time) throws IOException, InterruptedException;
 
+    /** What is left of this once it is warm: a trial that tried several ways goes only the best one from then on. */
+    default Trial settled() {
+        return this;
+    }
+
     /** Runs for about so long, after it has run at least once, with percentiles. */
     default Result measure(Duration time) throws IOException, InterruptedException {
         return run(time);

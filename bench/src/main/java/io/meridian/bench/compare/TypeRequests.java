@@ -50,6 +50,11 @@ final class TypeRequests {
         return write("SADD", SET.key(), ELEMENT + ANY);
     }
 
+    /** Members that are nearly all new, so that Redis writes to its disk too: for one that it has, it does not. */
+    static Request saddNew() {
+        return write("SADD", "newcomers", ELEMENT + ANY + ANY).with(Supply.without("newcomers"));
+    }
+
     static Request spop() {
         return write("SPOP", SET.key()).with(SET.taken());
     }

@@ -47,7 +47,8 @@ public final class DemoCluster implements AutoCloseable {
                 "--wan",
                 "none");
         Map<String, String> environment = javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts);
-        DemoCluster demo = new DemoCluster(ServerProcess.start("demo", command, environment, folder));
+        DemoCluster demo =
+                new DemoCluster(ServerProcess.start("demo", Cores.inUse().asOnlyServer(command), environment, folder));
         try {
             for (int region = 0; region < REGIONS; region++) {
                 for (int node = 0; node < NODES; node++) {

@@ -52,7 +52,8 @@ public final class EtcdCluster implements AutoCloseable {
                         "--initial-advertise-peer-urls=" + peers.get(i),
                         "--initial-cluster=" + String.join(",", members),
                         "--initial-cluster-state=new");
-                cluster.processes.add(ServerProcess.start("etcd-member" + i, command, Map.of(), folder));
+                cluster.processes.add(
+                        ServerProcess.start("etcd-member" + i, Cores.inUse().asNode(i, command), Map.of(), folder));
             }
             cluster.leaderPort = leaderAmong(cluster.processes, clientPorts);
             return cluster;

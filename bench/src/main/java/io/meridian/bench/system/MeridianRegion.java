@@ -201,15 +201,10 @@ public final class MeridianRegion implements AutoCloseable {
 
     /** Starts a node; does not wait for it. */
     public void launch(Node node) throws IOException {
-        node.process = ServerProcess.start(
-                node.name,
-                List.of(
-                        launcher.toString(),
-                        "server",
-                        "--config",
-                        configuration(node).toString()),
-                environment,
-                folder);
+        List<String> command = List.of(
+                launcher.toString(), "server", "--config", configuration(node).toString());
+        node.process =
+                ServerProcess.start(node.name, Cores.inUse().asNode(nodes.indexOf(node), command), environment, folder);
     }
 
     /** Returns once a node says that it is ready. */

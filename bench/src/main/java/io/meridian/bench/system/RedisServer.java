@@ -56,7 +56,7 @@ public final class RedisServer implements AutoCloseable {
                 "--save",
                 ""));
         command.addAll(options);
-        ServerProcess process = ServerProcess.start(program, command, Map.of(), folder);
+        ServerProcess process = ServerProcess.start(program, Cores.inUse().asOnlyServer(command), Map.of(), folder);
         RedisServer server = new RedisServer(process, port);
         try {
             Await.until(program, PATIENCE, () -> {

@@ -76,6 +76,7 @@ class ComparisonTest {
                 1,
                 new Build(Peer.MERIDIAN, Path.of("bin/meridian")),
                 Optional.empty(),
+                false,
                 folder,
                 keepsData,
                 "",

@@ -35,6 +35,7 @@ class PlanTest {
                 1,
                 new Build(Peer.MERIDIAN, launcher),
                 earlier,
+                false,
                 Path.of("data"),
                 false,
                 "",

@@ -85,8 +85,18 @@ class RecorderTest {
     /** How many slices are run when they come to these requests a second, and the last of them from then on. */
     private static int warmUps(long... rates) throws Exception {
         int[] run = new int[1];
-        Recorder.warmUp(_ -> new Result(rates[Math.min(run[0]++, rates.length - 1)], 1, 1, 1), Duration.ZERO);
+        Recorder.warmUp(
+                _ -> new Result(rates[Math.min(run[0]++, rates.length - 1)], 1, 1, 1), Duration.ZERO, () -> false);
         return run[0];
+    }
+
+    @Test
+    void aWarmUpGoesOnWhileServersCompileThoughItGetsNoFaster() throws Exception {
+        int[] run = new int[1];
+
+        Recorder.warmUp(_ -> new Result(100 - run[0]++, 1, 1, 1), Duration.ZERO, () -> run[0] < 40);
+
+        assertThat(run[0]).isEqualTo(40);
     }
 
     @Test
@@ -115,6 +125,9 @@ class RecorderTest {
         recorder.add(KEY, sample);
 
         assertThat(CompareCommand.validity(recorder, 3)).isEmpty();
+        assertThat(CompareCommand.validity(recorder, 1))
+                .as("three turns of one round")
+                .contains("too few rounds");
         assertThat(CompareCommand.validity(recorder, 4)).contains("3 of 4 rounds");
     }
 }
