@@ -10,6 +10,10 @@
   <name>Meridian server</name>
   <description>wires everything: main, configuration, metrics, admin</description>
 
+  <properties>
+    <test.compilers>${test.compilers.quick}</test.compilers>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
