@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The commands of Redis 8.0 that Meridian does not have; a client that sends one is told that it is unknown. */
 public final class Unsupported {
-    /** All missing commands, in groups by reason. */
+    /** All missing commands of that version, in groups by reason. */
     public static final List<Group> GROUPS = List.of(
             later(
                     "sets of vectors come in a later version",
@@ -31,6 +31,18 @@ public final class Unsupported {
                     "modules are native code for Redis",
                     "MODULE MODULE|HELP MODULE|LIST MODULE|LOAD MODULE|LOADEX MODULE|UNLOAD"),
             never("it draws Redis' version, which this is not", "LOLWUT"));
+
+    /** Those that came after Redis 8.0, up to 8.10. To a client they are unknown, as they are to that version. */
+    public static final List<Group> NEWER = List.of(
+            later(
+                    "it fills hashes faster whose fields are alike; `HSET` in a pipeline makes the same hashes",
+                    "HIMPORT HIMPORT|DISCARD HIMPORT|DISCARDALL HIMPORT|PREPARE HIMPORT|SET"),
+            never(
+                    "they work on Redis' own files; `DUMP` and `RESTORE` copy values",
+                    "BACKUP BACKUP|ABORT BACKUP|CLEANUP BACKUP|HELP BACKUP|LIST BACKUP|SEAL BACKUP|START BACKUP|STATUS"),
+            never(
+                    "no slots are moved, and none are counted; `HOTKEYS` tells what is used most",
+                    "CLUSTER|MIGRATION CLUSTER|SLOT-STATS CLUSTER|SYNCSLOTS TRIMSLOTS"));
 
     private Unsupported() {}
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Renders docs/compatibility.md from the command table, Unsupported and the notes on what differs. */
 final class CompatibilityPage {
@@ -118,7 +119,9 @@ final class CompatibilityPage {
 
     private static void unsupported(StringBuilder page, String title, boolean planned) {
         page.append("\n## ").append(title).append("\n\n| commands | why |\n|---|---|\n");
-        for (Unsupported.Group group : Unsupported.GROUPS) {
+        List<Unsupported.Group> groups = Stream.concat(Unsupported.GROUPS.stream(), Unsupported.NEWER.stream())
+                .toList();
+        for (Unsupported.Group group : groups) {
             if (group.planned() == planned) {
                 String names = group.names().stream()
                         .map(name -> name.replace('|', ' '))

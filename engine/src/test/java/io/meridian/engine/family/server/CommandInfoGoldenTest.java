@@ -93,7 +93,10 @@ class CommandInfoGoldenTest {
         assertThat(AllCommands.TABLE.commands())
                 .map(command -> command.spec().name())
                 .as("take what the table now has out of Unsupported")
-                .doesNotContainAnyElementsOf(unsupported);
+                .doesNotContainAnyElementsOf(unsupported)
+                .doesNotContainAnyElementsOf(Unsupported.NEWER.stream()
+                        .flatMap(group -> group.names().stream())
+                        .toList());
     }
 
     @Test
