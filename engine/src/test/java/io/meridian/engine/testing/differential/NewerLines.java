@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import java.util.List;
 
 /** Random commands and options on strings and sorted sets that came with Redis 8.2 to 8.8. */
-final class NewerLines implements CommandGenerator {
+public final class NewerLines implements CommandGenerator {
     private static final int KEYS = 4;
     /** What DIGEST tells of the values v0 and v1. */
     private static final List<String> DIGESTS = List.of("1510E373B29C80C3", "699A96A965CD390D");

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Random commands on the streams of {@link StreamLines} that came with Redis 8.2 to 8.8. */
-final class NewerStreamLines implements CommandGenerator {
+public final class NewerStreamLines implements CommandGenerator {
     /** Its ids are so far ahead of every clock that {@code *} just counts on, alike on all servers. */
     private static final String AHEAD = "stream:ahead";
 

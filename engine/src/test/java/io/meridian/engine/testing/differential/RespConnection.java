@@ -5,10 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.testing.CommandLine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
@@ -22,13 +19,13 @@ import java.util.List;
 public final class RespConnection implements Subject {
     private final String name;
     private final SocketChannel channel;
-    private final InputStream in;
+    private final RespReader in;
     private final OutputStream out;
 
     private RespConnection(String name, SocketChannel channel) {
         this.name = name;
         this.channel = channel;
-        this.in = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
+        this.in = new RespReader(new BufferedInputStream(Channels.newInputStream(channel), 1 << 16));
         this.out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
     }
 
@@ -116,72 +113,9 @@ public final class RespConnection implements Subject {
 
     private RespValue read(List<Bytes> command) {
         try {
-            return read();
+            return in.read();
         } catch (IOException e) {
             throw new UncheckedIOException(name + " answering " + CommandLine.join(command), e);
         }
-    }
-
-    private RespValue read() throws IOException {
-        char mark = (char) next();
-        Bytes line = line();
-        return switch (mark) {
-            case '+' -> new RespValue.Status(line);
-            case '-' -> new RespValue.Failure(line);
-            case ':' -> new RespValue.Int(Long.parseLong(line.toString()));
-            case '_' -> RespValue.Nil.RESP3;
-            case ',', '#', '(' -> new RespValue.Scalar(mark, line.toString());
-            case '$' -> {
-                int length = Integer.parseInt(line.toString());
-                yield length < 0 ? RespValue.Nil.BULK : new RespValue.Bulk(content(length));
-            }
-            case '=' ->
-                new RespValue.Scalar(
-                        mark, content(Integer.parseInt(line.toString())).toString());
-            case '*', '~', '%', '>' -> {
-                int count = Integer.parseInt(line.toString());
-                yield count < 0
-                        ? RespValue.Nil.ARRAY
-                        : new RespValue.Items(mark, items(mark == '%' ? 2 * count : count));
-            }
-            default -> throw new IOException("no reply starts with '" + mark + "' (" + line + ")");
-        };
-    }
-
-    private List<RespValue> items(int count) throws IOException {
-        List<RespValue> items = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            items.add(read());
-        }
-        return items;
-    }
-
-    private Bytes content(int length) throws IOException {
-        byte[] content = in.readNBytes(length);
-        if (content.length < length || next() != '\r' || next() != '\n') {
-            throw new IOException("a string that does not end where it said");
-        }
-        return Bytes.of(content);
-    }
-
-    private Bytes line() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        int b = next();
-        while (b != '\r') {
-            line.write(b);
-            b = next();
-        }
-        if (next() != '\n') {
-            throw new IOException("a line that ends with a carriage return only");
-        }
-        return Bytes.of(line.toByteArray());
-    }
-
-    private int next() throws IOException {
-        int b = in.read();
-        if (b < 0) {
-            throw new EOFException("closed the connection");
-        }
-        return b;
     }
 }
