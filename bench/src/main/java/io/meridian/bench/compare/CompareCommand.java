@@ -158,6 +158,9 @@ public final class CompareCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--rounds, --seconds, --warm-up and --threads are 1 at least");
         }
+        if (isInTurns && beside != null) {
+            throw new ParameterException(spec.commandLine(), "--beside takes turns anyway: leave --in-turns out");
+        }
         List<Row> rows = rows();
         if (!Machine.isReadable()) {
             throw new ParameterException(spec.commandLine(), "compare reads /proc, and needs Linux for it");
@@ -259,7 +262,11 @@ public final class CompareCommand implements Callable<Integer> {
             reasons.add("others used the machine");
         }
         // A round in turns has several samples of each figure.
-        int complete = Math.min(rounds, recorder.completeRounds());
+        int failed = recorder.failures().values().stream()
+                .mapToInt(Failure::times)
+                .max()
+                .orElse(0);
+        int complete = Math.min(Math.max(0, rounds - failed), recorder.completeRounds());
         if (complete < rounds) {
             reasons.add("only %d of %d rounds measured every figure".formatted(complete, rounds));
         } else if (complete < ROUNDS_MIN) {

@@ -49,7 +49,7 @@ final class TurnsStage implements Stage {
                 List<FigureKey> wanted = system.wantedBy(recorder);
                 if (!wanted.isEmpty()) {
                     started.add(system.start(folder.resolve(system.name())));
-                    turns.addAll(warmUp(started.getLast(), wanted));
+                    turns.addAll(warmUp(recorder, started.getLast(), wanted));
                 }
             }
             // Those that are compared with each other have their turns one after the other.
@@ -63,22 +63,35 @@ final class TurnsStage implements Stage {
         }
     }
 
-    private List<Turn> warmUp(LoadStage.Running system, List<FigureKey> keys) throws IOException, InterruptedException {
+    /** Gives the turns of those loads that have not failed. */
+    private List<Turn> warmUp(Recorder recorder, LoadStage.Running system, List<FigureKey> keys)
+            throws InterruptedException {
         List<Turn> turns = new ArrayList<>();
         for (FigureKey key : keys) {
-            Trial trial = system.of(key.load());
-            Recorder.warmUp(trial, key.load(), system.pids(), plan);
-            turns.add(new Turn(key, system.pids(), trial.settled()));
+            try {
+                Trial trial = system.of(key.load());
+                Recorder.warmUp(trial, key.load(), system.pids(), plan);
+                turns.add(new Turn(key, system.pids(), trial.settled()));
+            } catch (IOException | IllegalStateException e) {
+                recorder.fail(key, e);
+            }
         }
         return turns;
     }
 
-    private void measure(Recorder recorder, List<Turn> turns) throws IOException, InterruptedException {
+    /** A load that fails has no more turns. */
+    private void measure(Recorder recorder, List<Turn> all) throws InterruptedException {
+        List<Turn> turns = new ArrayList<>(all);
         for (int pass = 0; pass <= PASSES; pass++) {
-            for (Turn turn : pass % 2 == 0 ? turns : turns.reversed()) {
-                Sample sample = recorder.turn(turn.key.load(), turn.servers, turn.trial, plan.turn());
-                if (pass > 0) {
-                    recorder.add(turn.key, sample);
+            for (Turn turn : List.copyOf(pass % 2 == 0 ? turns : turns.reversed())) {
+                try {
+                    Sample sample = recorder.turn(turn.key.load(), turn.servers, turn.trial, plan.turn());
+                    if (pass > 0) {
+                        recorder.add(turn.key, sample);
+                    }
+                } catch (IOException | IllegalStateException e) {
+                    recorder.fail(turn.key, e);
+                    turns.remove(turn);
                 }
             }
         }

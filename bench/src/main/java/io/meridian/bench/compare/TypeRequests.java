@@ -24,9 +24,10 @@ final class TypeRequests {
     private static final String CITY = "Reykjavik";
 
     private static final Elements LIST = new Elements("mylist", "LLEN", "RPUSH", _ -> List.of(VALUE));
-    private static final Elements SET = new Elements("myset", "SCARD", "SADD", i -> List.of(ELEMENT + i));
+    // Not the keys that SADD and ZADD add to: where loads take turns, these would meet millions of members.
+    private static final Elements SET = new Elements("poppedset", "SCARD", "SADD", i -> List.of(ELEMENT + i));
     private static final Elements SORTED_SET =
-            new Elements("myzset", "ZCARD", "ZADD", i -> List.of(Long.toString(i), ELEMENT + i));
+            new Elements("poppedzset", "ZCARD", "ZADD", i -> List.of(Long.toString(i), ELEMENT + i));
     private static final Elements HASH = new Elements("hundred", "HLEN", "HSET", i -> List.of("field:" + i, VALUE));
     // Members with scores from 0, for ranges of random scores.
     private static final Elements RANKED = new Elements(
@@ -47,7 +48,7 @@ final class TypeRequests {
     }
 
     static Request sadd() {
-        return write("SADD", SET.key(), ELEMENT + ANY);
+        return write("SADD", "myset", ELEMENT + ANY);
     }
 
     /** Members that are nearly all new, so that Redis writes to its disk too: for one that it has, it does not. */
@@ -64,7 +65,7 @@ final class TypeRequests {
     }
 
     static Request zadd() {
-        return write("ZADD", SORTED_SET.key(), ANY, ELEMENT + ANY);
+        return write("ZADD", "myzset", ANY, ELEMENT + ANY);
     }
 
     static Request zpopmin() {

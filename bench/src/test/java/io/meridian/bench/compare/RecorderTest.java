@@ -124,10 +124,17 @@ class RecorderTest {
 
         recorder.add(KEY, sample);
 
-        assertThat(CompareCommand.validity(recorder, 3)).isEmpty();
-        assertThat(CompareCommand.validity(recorder, 1))
-                .as("three turns of one round")
-                .contains("too few rounds");
         assertThat(CompareCommand.validity(recorder, 4)).contains("3 of 4 rounds");
+    }
+
+    @Test
+    void threeRoundsAreValidAndThreeTurnsOfOneRoundAreNot() {
+        Recorder recorder = recorder(false);
+        for (int i = 0; i < 3; i++) {
+            recorder.add(KEY, new Sample(1, OptionalDouble.empty(), Optional.empty(), ""));
+        }
+
+        assertThat(CompareCommand.validity(recorder, 3)).isEmpty();
+        assertThat(CompareCommand.validity(recorder, 1)).contains("too few rounds");
     }
 }

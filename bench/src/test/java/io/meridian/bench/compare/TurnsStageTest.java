@@ -30,7 +30,7 @@ class TurnsStageTest {
     private final List<FigureKey> running = new ArrayList<>();
     private double machineSpeed = 1e6;
 
-    /** A system on a machine that gets slower with each run; one without speed cannot be started. */
+    /** A system on a machine that gets slower with each run. Without speed it cannot start; below that it fails. */
     private final class Slowing extends LoadStage {
         private final FigureKey key;
         private final int speed;
@@ -66,6 +66,9 @@ class TurnsStageTest {
                 @Override
                 public Trial of(Load load) {
                     return _ -> {
+                        if (speed < 0) {
+                            throw new IOException("BUSY");
+                        }
                         machineSpeed *= 0.98;
                         return new Result((long) (speed * machineSpeed), 1, 1, 1);
                     };
@@ -92,6 +95,16 @@ class TurnsStageTest {
         assertThat(ours.least() / ours.most()).isLessThan(0.7);
         assertThat(ours.median() / theirs.median()).isBetween(1.9, 2.1);
         assertThat(running).isEmpty();
+    }
+
+    @Test
+    void aLoadThatFailsLeavesTheOthersTheirFiguresAndItsRoundDoesNotCount() throws Exception {
+        new TurnsStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, 1))).run(recorder, Path.of("data"));
+        new TurnsStage(PLAN, List.of(new Slowing(OURS, 2), new Slowing(THEIRS, -1))).run(recorder, Path.of("data"));
+
+        assertThat(recorder.failures()).containsOnlyKeys(THEIRS);
+        assertThat(requireNonNull(recorder.figures().get(OURS)).samples()).hasSize(2 * TurnsStage.PASSES);
+        assertThat(CompareCommand.validity(recorder, 2)).contains("1 of 2 rounds");
     }
 
     @Test

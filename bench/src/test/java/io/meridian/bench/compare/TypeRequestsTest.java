@@ -42,12 +42,12 @@ class TypeRequestsTest {
         try (RespClient client = RespClient.open(REDIS.target(), Duration.ofSeconds(10))) {
             Supply supply = TypeRequests.spop().supply();
             supply.provide(client, 1000);
-            assertThat(ask("SCARD", "myset")).isGreaterThanOrEqualTo(1000);
+            assertThat(ask("SCARD", "poppedset")).isGreaterThanOrEqualTo(1000);
 
-            client.call("DEL", "myset");
+            client.call("DEL", "poppedset");
             supply.provide(client, 250);
 
-            assertThat(ask("SCARD", "myset")).isEqualTo(300);
+            assertThat(ask("SCARD", "poppedset")).isEqualTo(300);
         }
     }
 
