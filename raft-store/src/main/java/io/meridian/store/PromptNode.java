@@ -54,6 +54,13 @@ class PromptNode extends NodeImpl {
         }
     }
 
+    /** Throws unless the node, which has started, was given a log manager of ours. */
+    void requireOwnLogManager() {
+        if (!(LOG_MANAGER.get(this) instanceof WakingLog)) {
+            throw new IllegalStateException("this version of JRaft does not say when it opens its log");
+        }
+    }
+
     /**
      * Cuts the log off at the newest snapshot. Otherwise the log since the one before it is kept, for replicas that are
      * behind: they then need the snapshot. Waits for the disk.

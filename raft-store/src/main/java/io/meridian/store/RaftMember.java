@@ -216,7 +216,10 @@ final class RaftMember implements Supplier<Node> {
         @Nullable RuntimeException unexpected = null;
         boolean started = false;
         try {
-            started = node.init(options);
+            if (node.init(options)) {
+                node.requireOwnLogManager();
+                started = true;
+            }
         } catch (RuntimeException thrown) { // JRaft throws at files that are not what it wrote.
             unexpected = thrown;
         }

@@ -55,7 +55,7 @@ public final class PeerChannels {
         return open(peer, inboundMessageBytesMax, threads.eventLoops());
     }
 
-    /** The same on one of these event loops. */
+    /** The same on one of these event loops; on a dedicated one its callbacks may wait. */
     Optional<ManagedChannel> open(String peer, int inboundMessageBytesMax, EventLoopGroup loops) {
         return addresses.find(peer).map(address -> open(peer, address, inboundMessageBytesMax, loops));
     }

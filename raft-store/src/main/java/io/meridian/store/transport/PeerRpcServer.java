@@ -26,6 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,12 +42,14 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRpcServer.class);
+    /** How long entries wait for those of the stream before theirs; once refused, the leader sends them again. */
+    private static final long TURN_MILLIS = 100;
 
     private final Map<String, RpcProcessor<Message>> byRequest = new ConcurrentHashMap<>();
     private final List<ConnectionClosedEventListener> closedListeners = new CopyOnWriteArrayList<>();
     private final Map<String, Function<AppendEntriesRequest, @Nullable String>> guards = new ConcurrentHashMap<>();
     // A lock for each node that has sent entries.
-    private final Map<String, Object> senders = new ConcurrentHashMap<>();
+    private final Map<String, Lock> senders = new ConcurrentHashMap<>();
     private final AppendEntriesRequestProcessor appendEntries;
     private final Executor control;
     private volatile boolean isStarted = true;
@@ -52,7 +57,7 @@ final class PeerRpcServer implements RpcServer {
     PeerRpcServer(TransportThreads threads) {
         control = threads.control();
         // This processor is not told of closed streams, although JRaft does so elsewhere. It would then hold the lock
-        // that appends of other peers need, and wait up to 15 s, on the thread that serves all streams, for a thread
+        // that appends of other peers need, and wait up to 15 s, on a thread that may serve others, for a thread
         // that may need the same lock. The state that it keeps for a peer (a thread, and the next number of a reply) is
         // as good for the peer's next stream, and there are no more of these than replicas of other nodes.
         appendEntries = new AppendEntriesRequestProcessor(control);
@@ -141,10 +146,29 @@ final class PeerRpcServer implements RpcServer {
         }
     }
 
-    /** JRaft numbers a peer's entries without a lock, and its last stream may still be at work on another thread. */
+    /**
+     * JRaft numbers a peer's entries without a lock, and its last stream may still be at work on another thread. Where
+     * that one waits for a disk that hangs, this one must not: the peer makes stream after stream, each with a thread.
+     */
     private void take(RpcProcessor<Message> processor, Call call, AppendEntriesRequest entries) {
-        synchronized (senders.computeIfAbsent(call.stream.from(), _ -> new Object())) {
+        Lock turn = senders.computeIfAbsent(call.stream.from(), _ -> new ReentrantLock());
+        if (!acquire(turn)) {
+            call.sendResponse(error(RaftError.EBUSY, "earlier entries are still being taken"));
+            return;
+        }
+        try {
             handle(processor, call, entries);
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    private static boolean acquire(Lock turn) {
+        try {
+            return turn.tryLock(TURN_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads that nodes' transports run on; all nodes of a process share one.
+ * The threads that transports run on: those of one node ({@link #start}), or of all in a process
+ * ({@link #startForMany}).
  *
  * <p>Snapshots have two pools of their own: an InstallSnapshot occupies a thread until the whole snapshot is here, and
  * asks the other node's file pool for its pieces. With one pool for both, two nodes could wait for each other.

@@ -18,7 +18,8 @@
  * <ul>
  *   <li>CONTROL: votes, heartbeats, read index. Small, so nothing waits behind a large entry. A heartbeat may overtake
  *       entries: JRaft gives it the index that the replica has acknowledged, which is there whatever is on its way.
- *   <li>ENTRIES: AppendEntries with entries or a probe, in the order sent, for each (group, replica).
+ *   <li>ENTRIES: AppendEntries with entries or a probe, in the order sent, for each (group, replica). Where its
+ *       connection has a loop of its own ({@code DedicatedLoops}), they and their answers are handled there.
  *   <li>BULK: snapshots, opened when first needed, with executors of its own.
  * </ul>
  */

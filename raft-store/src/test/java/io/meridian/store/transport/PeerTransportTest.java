@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.CliRequests;
@@ -21,8 +22,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -290,7 +289,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void entriesOfANewStreamWaitForThoseOfTheOldOne() throws Exception {
+    void entriesOfANewStreamAreRefusedWhileThoseOfTheOldOneWait() throws Exception {
         TestPeers a = start("test", "a");
         TestPeers b = start("test", "b");
         List<Thread> takers = new CopyOnWriteArrayList<>();
@@ -305,16 +304,16 @@ class PeerTransportTest {
         a.transport().reconnect("b", "for the test");
         eventually("a is connected again", () -> a.transport().isReady("b"));
 
-        CompletableFuture<Object> second = call(a, "b", entries(2, 10), 60_000);
-
-        eventually(
-                "a thread waits for the first one",
-                () -> Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
-                        .anyMatch(thread ->
-                                thread.getLockOwnerId() == takers.getFirst().threadId()));
+        assertThat(call(a, "b", entries(2, 10), 60_000).get(60, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        ErrorResponse.class,
+                        busy -> assertThat(busy.getErrorCode()).isEqualTo(RaftError.EBUSY.getNumber()));
         assertThat(takers).hasSize(1);
+
         diskWorks.complete(true);
-        assertThat(second.get(60, TimeUnit.SECONDS)).isEqualTo(FINE);
+        eventually(
+                "entries are taken again",
+                () -> call(a, "b", entries(2, 10), 60_000).join().equals(FINE));
     }
 
     @Test

@@ -47,7 +47,7 @@ final class ReloadedContext extends SslContext {
     /** By the context itself: BoringSSL's then takes all records of a read at once, and not one by one as the JDK. */
     @Override
     protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
-        return newest.get().newHandler(allocator);
+        return startTls ? super.newHandler(allocator, true) : newest.get().newHandler(allocator);
     }
 
     @Override

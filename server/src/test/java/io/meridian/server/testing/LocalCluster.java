@@ -42,13 +42,16 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, Integer> respPorts = new ConcurrentHashMap<>();
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final PeerAddresses addresses = new PeerAddresses();
-    private final TransportThreads peerThreads = TransportThreads.startForMany(THREADS);
+    private final TransportThreads peerThreads;
     private final EventLoops loops = EventLoops.start(THREADS);
     private volatile long oneWayNanos;
 
     private LocalCluster(ClusterPlan plan, Path folder) {
         this.plan = plan;
         this.folder = folder;
+        // As a real node has them where the nodes are few enough, else as the demo.
+        this.peerThreads =
+                plan.nodes().size() <= 3 ? TransportThreads.start(THREADS) : TransportThreads.startForMany(THREADS);
         this.oneWayNanos = TimeUnit.MILLISECONDS.toNanos(plan.roundTripMillis()) / 2;
     }
 
