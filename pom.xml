@@ -49,9 +49,7 @@
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <!-- Each module appends its own; failsafe and surefire read it. -->
     <test.jvm>--enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djraft.byte_buf.size=1048576 -XX:+UseG1GC ${test.compilers}</test.jvm>
-    <!-- Modules whose tests are short and mostly wait set this to the next: the optimising compiler costs them more than it saves. -->
     <test.compilers/>
-    <test.compilers.quick>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compilers.quick>
   </properties>
 
   <dependencyManagement>

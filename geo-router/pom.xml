@@ -10,10 +10,6 @@
   <name>Meridian geo-router</name>
   <description>decides where a request runs</description>
 
-  <properties>
-    <test.compilers>${test.compilers.quick}</test.compilers>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>

@@ -10,10 +10,6 @@
   <name>Meridian raft-store</name>
   <description>makes keyspaces replicated and durable</description>
 
-  <properties>
-    <test.compilers>${test.compilers.quick}</test.compilers>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>

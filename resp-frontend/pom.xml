@@ -10,10 +10,6 @@
   <name>Meridian resp-frontend</name>
   <description>RESP2 and RESP3 over TCP</description>
 
-  <properties>
-    <test.compilers>${test.compilers.quick}</test.compilers>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>

@@ -10,10 +10,6 @@
   <name>Meridian rest-frontend</name>
   <description>the same commands over HTTP</description>
 
-  <properties>
-    <test.compilers>${test.compilers.quick}</test.compilers>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>

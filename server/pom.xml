@@ -11,7 +11,8 @@
   <description>wires everything: main, configuration, metrics, admin</description>
 
   <properties>
-    <test.compilers>${test.compilers.quick}</test.compilers>
+    <!-- These tests mostly start nodes and wait: the optimising compiler costs them more than it saves. -->
+    <test.compilers>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compilers>
   </properties>
 
   <dependencies>
