@@ -169,8 +169,16 @@ final class RestDifferentialIT {
         List<List<Bytes>> emptying = List.of(words("FLUSHALL"), words("SCRIPT", "FLUSH"));
         oracle.send(emptying);
         rest.send(emptying);
-        Subject expected = new Adapted(oracle, RestDifferentialIT::inUpstashsWords);
-        return new Differential(expected, new Adapted(rest, UnaryOperator.identity()), SEED, generators);
+        UnaryOperator<List<Bytes>> asking =
+                oracle.equals(resp) ? RestDifferentialIT::betweenNodes : RestDifferentialIT::withinRest;
+        Subject expected = new Adapted(oracle, asking, RestDifferentialIT::inUpstashsWords);
+        return new Differential(expected, new Adapted(rest, asking, UnaryOperator.identity()), SEED, generators);
+    }
+
+    /** Two nodes remove a key that has ended at different times, and DBSIZE counts it until then. KEYS does not. */
+    private static List<Bytes> betweenNodes(List<Bytes> command) {
+        boolean isSize = command.size() == 1 && command.getFirst().isWord("DBSIZE");
+        return isSize ? words("EVAL", "return #redis.call('KEYS', '*')", "0") : withinRest(command);
     }
 
     /** What both are sent in the place of a command that REST does not take. */
@@ -214,7 +222,8 @@ final class RestDifferentialIT {
     }
 
     /** A subject that is sent only what REST takes, and whose replies are reworded. */
-    private record Adapted(Subject subject, UnaryOperator<RespValue> wording) implements Subject {
+    private record Adapted(Subject subject, UnaryOperator<List<Bytes>> asking, UnaryOperator<RespValue> wording)
+            implements Subject {
         @Override
         public String name() {
             return subject.name();
@@ -222,8 +231,7 @@ final class RestDifferentialIT {
 
         @Override
         public List<RespValue> send(List<List<Bytes>> commands) {
-            List<List<Bytes>> taken =
-                    commands.stream().map(RestDifferentialIT::withinRest).toList();
+            List<List<Bytes>> taken = commands.stream().map(asking).toList();
             return subject.send(taken).stream().map(wording).toList();
         }
 
