@@ -40,24 +40,31 @@ final class RedisStage extends LoadStage {
         @Override
         public void prepare() throws IOException, InterruptedException {
             server.resume();
-            trial.prepare();
-            server.pause();
+            try {
+                trial.prepare();
+            } finally {
+                server.pause();
+            }
         }
 
         @Override
         public Result run(Duration time) throws IOException, InterruptedException {
             server.resume();
-            Result result = trial.run(time);
-            server.pause();
-            return result;
+            try {
+                return trial.run(time);
+            } finally {
+                server.pause();
+            }
         }
 
         @Override
         public Result measure(Duration time) throws IOException, InterruptedException {
             server.resume();
-            Result result = trial.measure(time);
-            server.pause();
-            return result;
+            try {
+                return trial.measure(time);
+            } finally {
+                server.pause();
+            }
         }
     }
 
