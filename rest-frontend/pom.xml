@@ -83,4 +83,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Most of these tests wait, or keep one core busy. To deal them out Maven loads their classes, which an older JDK cannot. -->
+    <profile>
+      <id>two-test-processes</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
+  </profiles>
 </project>
