@@ -11,7 +11,7 @@
   <description>wires everything: main, configuration, metrics, admin</description>
 
   <properties>
-    <!-- These tests mostly start nodes and wait: the optimising compiler costs them more than it saves. -->
+    <!-- These tests mostly start nodes and wait: they have little use for the optimising compiler. -->
     <test.compilers>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compilers>
   </properties>
 

@@ -44,7 +44,7 @@ final class IdleStage implements Stage {
             List<Long> servers = List.of(demo.pid());
             Compilers compilers = new Compilers(servers, plan.compilingMax());
             do {
-                Thread.sleep(SETTLE); // nothing to wait for: the time measured is one in which nothing happens
+                Thread.sleep(SETTLE); // the time over which the compilers are watched
             } while (compilers.wereBusy());
             Usage usage;
             int tries = 0;

@@ -235,7 +235,7 @@ final class Selection {
             int outer = nested;
             Json value = start;
             Place place = startPlace;
-            // Most steps are one name. They are taken in a loop, which is compiled far better than calls in a circle.
+            // Most steps are one name. They are taken in a loop, which spares two calls for each.
             for (int index = first; isOnTheWay(value, place, index); index++) {
                 if (!(path.get(index) instanceof JsonPath.Names(List<Bytes> names) && names.size() == 1)) {
                     follow(value, place, index);
