@@ -15,10 +15,13 @@ import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.RunningCluster;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +41,43 @@ final class ClientCachesIT {
     private static final RunningCluster CLUSTER =
             new RunningCluster(new ClusterPlan(List.of("us", "eu"), 1, 0, "").withRoundTripMillis(10));
 
+    /**
+     * Keeps no value that was invalidated while it was being read. Lettuce evicts on its own thread and stores on the
+     * caller's, so with a plain map an old value may be stored after its eviction and stay for ever, with Redis too
+     * (Lettuce's issue 3481).
+     */
+    @SuppressWarnings("deprecation")
+    private static final class GuardedCache implements CacheAccessor<String, String> {
+        private final Map<String, String> kept;
+        private final Set<String> beingRead = new HashSet<>();
+
+        GuardedCache(Map<String, String> kept) {
+            this.kept = kept;
+        }
+
+        @Override
+        public synchronized @Nullable String get(String key) {
+            String value = kept.get(key);
+            if (value == null) {
+                beingRead.add(key);
+            }
+            return value;
+        }
+
+        @Override
+        public synchronized void put(String key, String value) {
+            if (beingRead.remove(key)) {
+                kept.put(key, value);
+            }
+        }
+
+        @Override
+        public synchronized void evict(String key) {
+            beingRead.remove(key);
+            kept.remove(key);
+        }
+    }
+
     // Deprecated since Lettuce has another one, which is not released yet; programs use this.
     @SuppressWarnings("deprecation")
     @ParameterizedTest
@@ -54,16 +94,17 @@ final class ClientCachesIT {
         try (StatefulRedisConnection<String, String> connection = client.connect();
                 Client writer = CLUSTER.get().client("us-1")) {
             CacheFrontend<String, String> cache = ClientSideCaching.enable(
-                    CacheAccessor.forMap(kept),
+                    new GuardedCache(kept),
                     connection,
                     isBroadcast ? tracking.bcast().prefixes("user:", "order:").noloop() : tracking);
             for (int i = 0; i < CHANGES; i++) {
                 String value = node + isBroadcast + i;
                 writer.run("SET user:7 " + value);
-                Await.until("the cache has " + value, () -> value.equals(cache.get("user:7")));
+                Await.until(
+                        "the cache has " + value,
+                        () -> value.equals(cache.get("user:7")) && kept.containsKey("user:7"));
             }
 
-            assertThat(kept).containsOnlyKeys("user:7");
             writer.run("DEL user:7");
             Await.until("the cache has forgotten it", kept::isEmpty);
         } finally {
