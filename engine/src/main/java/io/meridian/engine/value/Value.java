@@ -10,7 +10,7 @@ import io.meridian.engine.ByteWriter;
  * stays valid after the lock is released only where its Javadoc says so.
  */
 public interface Value {
-    /** To go through this many bytes of a string, or of long elements, takes as long as one short element. */
+    /** How many bytes of a string or of a long element count as one look: the work of visiting a short element. */
     int BYTES_AT_ONCE = 64;
 
     ValueType type();
@@ -41,8 +41,8 @@ public interface Value {
     long memoryBytes();
 
     /**
-     * How many short elements it takes as long to go through as through all of this value, which has so many: each byte
-     * of a long one is compared, or made a hash of.
+     * The work of going through this whole value, in looks: its number of elements, or more where they are long, since
+     * each byte is compared or hashed.
      */
     default long looks(long elements) {
         return Math.max(elements, memoryBytes() / BYTES_AT_ONCE);
@@ -74,7 +74,8 @@ public interface Value {
     /**
      * Writes the content for a snapshot or a digest: all that any command can show or pick from, in an order that is
      * the same on every replica, and nothing of how it happens to be laid out. The type's reader makes an equal value
-     * of it.
+     * of it. Layout that a command can show is content: a stream's blocks decide what {@code XTRIM ~} removes, so they
+     * are written, and must be cut alike on every replica.
      *
      * <p>Only appends: of a large value, what was written before has been handed on already.
      */

@@ -28,13 +28,15 @@ final class CompatibilityPage {
         | a command, all its words together; over RESP a longer one also ends the connection | 10 MiB | `limits.request-bytes` |
         | the words of a command; more also end the connection | 1,048,576 |  |
         | a string | 64 MiB |  |
-        | a reply, all its strings together | 10 MiB | `limits.reply-bytes` |
+        | a reply: its strings, and 8 bytes for each item | 10 MiB | `limits.reply-bytes` |
         | the items of a reply, where the notes below say so | 1,048,576 |  |
         | the text of a script | 512 KiB |  |
         | instructions of one run of a script, and bytes that it allocates; it ends there, and what it has written stays | 100,000,000; 64 MiB |  |
         | scripts that a database keeps: by EVAL the last ones used, by SCRIPT LOAD all | 500, 16 MiB; 16 MiB |  |
-        | steps that the paths of one JSON command take through documents, a change counting as 25 and more | 10,000,000 |  |
-        | elements, and what takes as long, that the commands of one transaction look at, of large values most of all; those behind them are not run, and answered with an error | 67,108,864 |  |
+        | values that the paths of one JSON command visit; each value changed counts as 25 or more | 10,000,000 |  |
+        | a JSON path: its text; its steps; brackets inside each other | 1 MiB; 256; 32 |  |
+        | keys that one blocking command waits for | 1,024 |  |
+        | work of one transaction, counted in elements visited (a long string counts as several); the commands behind the limit are not run, and are answered with an error | 67,108,864 |  |
         | a transaction, its watched keys among its bytes; each command and key counts 64 bytes more | 64 MiB | `limits.http-body-bytes`, up to 70 MiB of it |
         | replies that a client leaves unread; with more, or with any once it has ended its side or sent QUIT, it is disconnected when it has read nothing for 10 s. From 1 MiB on none of its commands is taken until it reads, so that only the replies to those taken before can come to more: most clients that do not read wait, and stay connected. Before it has authenticated, a client is disconnected with 32 KiB unread, at once | 64 MiB | `limits.output-bytes-per-connection` |
         | what a client sends meanwhile, such as the rest of a pipeline that it writes before it reads (`client-query-buffer-limit`); with more, it gets an error behind the replies when it reads nothing for 10 s | 256 MiB | `limits.input-bytes-per-connection` |

@@ -4,10 +4,12 @@ package io.meridian.engine.family;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class CompatibilityPageTest {
@@ -36,14 +38,13 @@ class CompatibilityPageTest {
 
     /** Lines of compatibility-notes.txt: a name of the table, two spaces or more, and how it differs from Redis. */
     private static Map<String, String> notes() throws IOException {
-        Map<String, String> notes = new TreeMap<>();
         try (var stream = CompatibilityPageTest.class.getResourceAsStream("/compatibility-notes.txt")) {
-            new String(java.util.Objects.requireNonNull(stream).readAllBytes(), java.nio.charset.StandardCharsets.UTF_8)
+            // Throws where a command has two notes, of which the page could show only one.
+            return new String(Objects.requireNonNull(stream).readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                     .map(line -> line.split(" {2,}", 2))
-                    .forEach(note -> notes.put(note[0], note[1]));
+                    .collect(Collectors.toMap(note -> note[0], note -> note[1]));
         }
-        return notes;
     }
 }

@@ -144,9 +144,9 @@ public final class JsonWrites {
     private record Setting(Bytes key, JsonPath path, Bytes text) {}
 
     /**
-     * JSON.MSET. All values are checked before the first is set; a path that an earlier value has led astray then sets
-     * nothing. That is why a key that was there before takes a path to one place only: to many it might take more than
-     * what was checked.
+     * JSON.MSET. All values are checked before the first is set. If an earlier value changes what a later path matches,
+     * the later one may set nothing. So a key that is named again may only have a path to one place: several might need
+     * more memory than was checked.
      */
     private static Mutation setEach(Args args) {
         if (args.count() % 3 != 1) {

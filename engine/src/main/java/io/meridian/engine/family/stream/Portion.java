@@ -61,7 +61,7 @@ final class Portion {
                         || (entries > 0 && written >= writtenMax));
     }
 
-    /** Has nothing more come, whatever there is room for. */
+    /** Ends the reply here, even if there is room for more. */
     void end() {
         isEnded = true;
     }
