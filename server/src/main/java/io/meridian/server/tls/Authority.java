@@ -65,6 +65,10 @@ public final class Authority {
 
     /** The authority of a folder, which is made if there is none yet. */
     public static Authority in(Path folder, String cluster) throws IOException {
+        return in(folder, cluster, VALID);
+    }
+
+    static Authority in(Path folder, String cluster, Duration valid) throws IOException {
         Path certificateFile = certificateIn(folder);
         // In a folder of its own: whoever takes along all files beside that has what nodes need, and nothing more.
         Path keyFile = Files.createDirectories(folder.resolve(OWN_FOLDER)).resolve("authority-key.pem");
@@ -75,7 +79,7 @@ public final class Authority {
         try {
             KeyPair pair = newKey();
             X500Principal name = new X500Principal("CN=Meridian " + cluster);
-            JcaX509v3CertificateBuilder builder = builder(name, VALID, name, pair);
+            JcaX509v3CertificateBuilder builder = builder(name, valid, name, pair);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
             X509Certificate certificate = signed(builder, pair.getPrivate());

@@ -105,13 +105,13 @@ public final class Certificates {
         if (left < SOON_MILLIS && nowMillis - warnedMillis > WARNED_MILLIS) {
             warnedMillis = nowMillis;
             LOG.warn(
-                    "the certificate in {} {}",
+                    "the certificate in {}, or the authority that signed it, {}",
                     settings.certificate(),
                     left < 0 ? "has ended" : "ends in " + TimeUnit.MILLISECONDS.toHours(left) + " hours");
         }
     }
 
-    /** When the node's certificate ends, in Unix time. */
+    /** When the node's certificate ends, or its authority if that is sooner, in Unix time. */
     public long endMillis() {
         return newest.files().endMillis();
     }

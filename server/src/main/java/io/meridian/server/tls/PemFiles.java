@@ -18,6 +18,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
@@ -138,12 +139,22 @@ final class PemFiles {
         return authorities.toArray(X509Certificate[]::new);
     }
 
-    /** When the first certificate of the chain ends that does, in Unix time. */
+    /**
+     * Until when clients can verify the chain, in Unix time: the earliest end of its certificates and of the authority
+     * that signed it. Of several authorities of that name, as there are while one is renewed, the last to end counts.
+     */
     long endMillis() {
-        return chain.stream()
-                .mapToLong(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
-                .min()
-                .orElseThrow();
+        X500Principal issuer = chain.getLast().getIssuerX500Principal();
+        long ofAuthority = authorities.stream()
+                .filter(authority -> authority.getSubjectX500Principal().equals(issuer))
+                .mapToLong(PemFiles::endMillis)
+                .max()
+                .orElse(Long.MAX_VALUE);
+        return chain.stream().mapToLong(PemFiles::endMillis).reduce(ofAuthority, Math::min);
+    }
+
+    private static long endMillis(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().toEpochMilli();
     }
 
     boolean isLike(@Nullable PemFiles other) {

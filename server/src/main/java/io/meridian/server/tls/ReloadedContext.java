@@ -10,7 +10,10 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** A context that is another one for each connection: the newest. For whoever asks for a context only once. */
+/**
+ * Delegates each new connection to the newest context, so that Netty and gRPC, which take a context once, see renewed
+ * certificates.
+ */
 final class ReloadedContext extends SslContext {
     private final Supplier<SslContext> newest;
 

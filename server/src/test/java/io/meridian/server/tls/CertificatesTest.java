@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
@@ -75,6 +76,14 @@ final class CertificatesTest {
         replace("a-key.pem", "b-key.pem");
         certificates.look(0);
         assertThat(certificates.isOf(before)).isTrue();
+    }
+
+    @Test
+    void aCertificateEndsWithItsAuthority() throws IOException {
+        Authority.in(folder, "shop", Duration.ofDays(3)).certify("a", List.of("localhost"));
+
+        assertThat(Certificates.open(settings("a")).endMillis() - System.currentTimeMillis())
+                .isBetween(TimeUnit.DAYS.toMillis(2), TimeUnit.DAYS.toMillis(3));
     }
 
     private void replace(String file, String by) throws IOException {
