@@ -70,7 +70,7 @@ final class ClientQuota {
         return quota == null ? Long.MAX_VALUE : quota.replyBytesMax();
     }
 
-    /** Whether a command has to wait for its turn; refuses one that nobody has a turn for, and one that is too long. */
+    /** Whether a command must wait for the rate limit; throws where a quota (connections, size, day, rate) is over. */
     boolean mustWait(Spec command, Args line) {
         DatabaseQuota all = quota;
         if (all == null || (isCounted && !all.isLimited()) || isFree(command)) {

@@ -29,7 +29,7 @@ record AskedCommands(
         SINGLE,
         PIPELINE,
         TRANSACTION,
-        /** The only command begins what is the answer until the client leaves. */
+        /** One command (SUBSCRIBE, MONITOR, XREAD), answered by server-sent events until the client leaves. */
         EVENTS
     }
 
@@ -85,7 +85,7 @@ record AskedCommands(
         return new AskedCommands(Form.TRANSACTION, form == Form.SINGLE, format, commands, given, feed);
     }
 
-    /** The same with no more of each command than the last one's name, to keep little of them. */
+    /** A copy that no longer refers to the body: each command is replaced by the name of the last one. */
     AskedCommands givenUp() {
         Args name = Args.of(List.of(commands.getLast().bytesAt(0).copy()));
         return new AskedCommands(form, format, Collections.nCopies(commands.size(), name));

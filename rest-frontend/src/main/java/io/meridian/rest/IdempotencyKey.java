@@ -30,7 +30,7 @@ final class IdempotencyKey {
                 && key.length() <= CHARS_MAX
                 && key.chars().allMatch(c -> c > ' ' && c < 127);
         if (!isKey) {
-            throw RestException.badRequest(RestErrors.WRONG_KEY);
+            throw RestException.badRequest(RestErrors.INVALID_IDEMPOTENCY_KEY);
         }
         return Optional.of(Bytes.of(key));
     }

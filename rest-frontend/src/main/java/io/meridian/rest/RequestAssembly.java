@@ -35,7 +35,7 @@ final class RequestAssembly {
     private final Deadlines deadlines;
     private final RestWire wire;
     private final BodyRoom room;
-    private final Tokens tokens;
+    private final AccessLookup tokens;
     // The request that is being put together; without one, content is of a request that was refused.
     private @Nullable RestRequest head;
     private boolean keepsBody;
@@ -55,7 +55,7 @@ final class RequestAssembly {
         this.deadlines = deadlines;
         this.wire = wire;
         this.room = room;
-        this.tokens = new Tokens(server.router().credentials());
+        this.tokens = new AccessLookup(server.router().credentials());
     }
 
     /** Whether input is ignored from now on: the last request that the connection was given is a refusal. */

@@ -162,7 +162,7 @@ final class RequestReader {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw RestException.badRequest(RestErrors.NOT_AN_ARRAY);
             }
-            Words words = new Words(body.length);
+            JsonWords words = new JsonWords(body.length);
             Args args = words.next(parser, RestErrors.EMPTY_COMMAND);
             args.moved(words.array());
             if (parser.nextToken() != null) {
@@ -183,7 +183,7 @@ final class RequestReader {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw RestException.badRequest(RestErrors.NOT_A_PIPELINE);
             }
-            Words words = new Words(body.length);
+            JsonWords words = new JsonWords(body.length);
             List<Args> commands = new ArrayList<>();
             for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
                 if (token != JsonToken.START_ARRAY) {

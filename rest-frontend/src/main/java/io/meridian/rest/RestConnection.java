@@ -52,7 +52,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private @Nullable RestExchange running;
     // Set when the last request is answered with events: there is none behind it.
     private @Nullable EventStream events;
-    // Since when requests have been put off here while others wait for their room; null while that is not so.
+    // Since when a blocked request here has held body memory that other connections wait for; null if none does.
     private @Nullable Long inTheWayNanos;
     private boolean advancing;
     private boolean paused;

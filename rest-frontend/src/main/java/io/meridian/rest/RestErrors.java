@@ -17,7 +17,8 @@ final class RestErrors {
     static final String NOT_AN_ARRAY = "ERR failed to parse command: expected a JSON array or command text";
     static final Reply.Failure TOO_MANY_CONNECTIONS = new Reply.Failure("ERR max concurrent connections exceeded");
     static final String NEEDS_TLS = "ERR this port speaks TLS only: use https://";
-    static final String WRONG_KEY = "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
+    static final String INVALID_IDEMPOTENCY_KEY =
+            "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
     static final String WAITS =
             "ERR a command that waits cannot have an Idempotency-Key: send it without, or one that does not wait";
     static final String NO_ENTRY_ID =

@@ -109,10 +109,7 @@ final class RestExchange {
         return isLast && (asked.form() == Form.SINGLE || asked.form() == Form.PIPELINE);
     }
 
-    /**
-     * Gives back the room of a request whose last command waits: the others have run, and what this one needs its
-     * session keeps.
-     */
+    /** Frees the body while the last command is blocked: the others have run, and the session keeps what it needs. */
     private void giveUpCommands() {
         asked = asked.givenUp();
         commands = asked.commands();
@@ -124,7 +121,7 @@ final class RestExchange {
         return next < commands.size() && session.isHeldUp();
     }
 
-    /** Has none of the commands run that are left. */
+    /** Refuses the commands that have not started, so that the request ends and frees its body's memory for others. */
     void makeWay() {
         if (transaction != null) {
             transaction.makeWay();

@@ -2,7 +2,8 @@
 /**
  * Takes the same commands over HTTP, wire compatible with Upstash's REST API.
  *
- * <p>The only place that touches Netty's HTTP and Jackson. Start reading at {@link io.meridian.rest.RestConnection}.
+ * <p>Beside {@code server}, the only module of a node that may use Netty's HTTP and Jackson. Start reading at
+ * {@link io.meridian.rest.RestConnection}.
  */
 @NullMarked
 package io.meridian.rest;

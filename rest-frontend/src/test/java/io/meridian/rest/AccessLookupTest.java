@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The tokens of one connection, which keeps the last good one. */
-final class TokensTest {
-    private final Tokens tokens = new Tokens(LoneNode.credentials(Optional.empty()));
+final class AccessLookupTest {
+    private final AccessLookup tokens = new AccessLookup(LoneNode.credentials(Optional.empty()));
 
     @Test
     void onlyTheSameTokenIsTakenForTheLastGoodOne() {

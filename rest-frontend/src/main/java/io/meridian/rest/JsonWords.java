@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /** The words of all commands of one JSON body, one behind the other in one array, and counted while they are read. */
-final class Words {
+final class JsonWords {
     private static final char REPLACEMENT = '\ufffd';
 
     private byte[] array;
@@ -17,7 +17,7 @@ final class Words {
     private int count;
 
     /** @param bodyBytes of the JSON: its words need no more, as UTF-8 is what clients send */
-    Words(int bodyBytes) {
+    JsonWords(int bodyBytes) {
         array = new byte[bodyBytes];
     }
 

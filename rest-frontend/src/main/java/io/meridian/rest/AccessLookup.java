@@ -11,14 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what the tokens of one connection's requests open. For the event loop's thread. */
-final class Tokens {
+final class AccessLookup {
     private final Credentials credentials;
     // Cached, because a client sends the same token again and again.
     private String last = "";
     private Optional<Access> lastAccess = Optional.empty();
     private long lastVersion;
 
-    Tokens(Credentials credentials) {
+    AccessLookup(Credentials credentials) {
         this.credentials = credentials;
     }
 
