@@ -21,6 +21,9 @@ public final class ReplyBudget {
      */
     static final int BYTES_MAX = 64 << 20;
 
+    /** No client can be sent a longer reply, and to keep one may mean to copy it. */
+    private static final int ONE_BYTES_MAX = 2 * BYTES_MAX;
+
     /** About how many bytes a reply takes beside its content. */
     private static final int REPLY_BYTES = 64;
 
@@ -87,7 +90,7 @@ public final class ReplyBudget {
     }
 
     /**
-     * Takes a reply from the budget. One large reply is always given: what can be asked for alone can be in a
+     * Takes a reply from the budget. One large reply is given beyond it: what can be asked for alone can be in a
      * transaction.
      */
     private Reply taken(Reply reply, Reply.Failure otherwise) {
@@ -96,7 +99,7 @@ public final class ReplyBudget {
             return KeptReply.of(reply);
         }
         left = roomAfter(reply, left, REPLY_BYTES);
-        if (left < 0 && hasGivenLarge) {
+        if (left < 0 && (hasGivenLarge || ReplySize.onWire(reply, ONE_BYTES_MAX) > ONE_BYTES_MAX)) {
             return otherwise;
         }
         hasGivenLarge = true;

@@ -86,6 +86,16 @@ class CombinedSetsTest {
         assertTimeout(Duration.ofSeconds(5), () -> redis.run(named).is(members));
     }
 
+    @Test
+    void aLongMemberCountsAsManyWhereItsSetIsNamedAgain() {
+        redis.run("ZADD a 1 " + "m".repeat(1 << 20)).is(1);
+        String refused = "ERR sets that are named again have more than 2097152 members: give them a weight instead";
+
+        redis.run("ZUNIONSTORE t 200" + " a".repeat(200)).fails(refused);
+        redis.run("ZINTERSTORE t 200" + " a".repeat(200)).fails(refused);
+        redis.run("ZUNIONSTORE t 2 a a").is(1);
+    }
+
     /** Each time counts for the scores. */
     @Test
     void aSetThatIsNamedManyTimesForItsScoresIsRefusedWhereItIsLarge() {
@@ -94,8 +104,8 @@ class CombinedSetsTest {
         String refused = "ERR sets that are named again have more than 2097152 members: give them a weight instead";
         redis.run("ZUNIONSTORE t 22" + " a".repeat(22)).fails(refused);
         redis.run("ZINTERSTORE t 22" + " a".repeat(22)).fails(refused);
-        redis.run("ZUNIONSTORE t 21" + " a".repeat(21)).is(100_000);
-        redis.run("ZCOUNT t 21 21").is(100_000);
+        redis.run("ZUNIONSTORE t 15" + " a".repeat(15)).is(100_000);
+        redis.run("ZCOUNT t 15 15").is(100_000);
         redis.run("ZINTERSTORE t 31 b" + " a".repeat(30)).is(1);
         redis.run("ZCOUNT t 31 31").is(1);
     }

@@ -74,9 +74,7 @@ final class Comparison {
     private static boolean areObjectsEqual(Selection run, Json left, Json right, boolean alike) {
         boolean[] isEqual = {true};
         left.forEachChild((name, child) -> {
-            // In a packed object, a name is looked for among all members.
-            run.count(right instanceof PackedJson ? 1 + right.size() / 8 : 1);
-            Json.Member other = right.member(name == null ? Bytes.EMPTY : name);
+            Json.Member other = run.member(right, name == null ? Bytes.EMPTY : name);
             isEqual[0] = other != null && areEqual(run, child, other.value(), alike);
             return isEqual[0];
         });

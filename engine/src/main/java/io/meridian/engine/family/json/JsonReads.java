@@ -250,7 +250,8 @@ public final class JsonReads {
             if (!path.isLegacy()) {
                 List<Json> values = new Selection(keys, Documents.require(keys, key)).values(path);
                 checkNames(keys, values.stream().mapToLong(JsonReads::nameCount).sum());
-                return each(values, value -> value.kind() == Json.Kind.OBJECT ? namesOf(value) : Reply.NIL);
+                Shown shown = new Shown();
+                return each(values, value -> value.kind() == Json.Kind.OBJECT ? namesOf(value, shown) : Reply.NIL);
             }
             Json value = Documents.find(keys, key)
                     .map(document -> new Selection(keys, document).first(path))
@@ -259,7 +260,7 @@ public final class JsonReads {
                 throw Documents.noPathOr("not an object");
             }
             checkNames(keys, value == null ? 0 : nameCount(value));
-            return value == null ? Reply.NIL : namesOf(value);
+            return value == null ? Reply.NIL : namesOf(value, new Shown());
         };
     }
 
@@ -272,9 +273,25 @@ public final class JsonReads {
         return value.kind() == Json.Kind.OBJECT ? value.size() : 0;
     }
 
-    private static Reply namesOf(Json object) {
+    /** Bounds a reply that is made of parts of a document: a path may lead to the same long ones many times. */
+    private static final class Shown {
+        private long items;
+        private long bytes;
+
+        void item() {
+            Reply.checkItems(++items);
+        }
+
+        Reply text(Bytes text) {
+            bytes += text.length();
+            Reply.checkBytes(bytes);
+            return new Reply.Bulk(text);
+        }
+    }
+
+    private static Reply namesOf(Json object, Shown shown) {
         List<Reply> names = new ArrayList<>(object.size());
-        object.forEachChild((name, _) -> names.add(new Reply.Bulk(java.util.Objects.requireNonNull(name))));
+        object.forEachChild((name, _) -> names.add(shown.text(java.util.Objects.requireNonNull(name))));
         return new Reply.Array(names);
     }
 
@@ -327,16 +344,15 @@ public final class JsonReads {
                 return Reply.NIL;
             }
             Selection selection = new Selection(keys, document.get());
-            long[] items = {0};
+            Shown shown = new Shown();
             return path.isLegacy()
-                    ? replyOf(selection, first(selection, path), items)
-                    : each(selection.values(path), value -> replyOf(selection, value, items));
+                    ? replyOf(selection, first(selection, path), shown)
+                    : each(selection.values(path), value -> replyOf(selection, value, shown));
         };
     }
 
-    /** @param items how many there are in the whole reply so far */
-    private static Reply replyOf(Selection selection, Json value, long[] items) {
-        Reply.checkItems(++items[0]);
+    private static Reply replyOf(Selection selection, Json value, Shown shown) {
+        shown.item();
         selection.count(1);
         return switch (value.kind()) {
             case NULL -> Reply.NIL;
@@ -346,16 +362,16 @@ public final class JsonReads {
                         ? Reply.Int.of(value.scalar().integer())
                         : new Reply.Real(value.scalar().number());
             case NUMBER -> new Reply.Real(value.scalar().number());
-            case STRING -> new Reply.Bulk(value.scalar().text());
+            case STRING -> shown.text(value.scalar().text());
             case ARRAY, OBJECT -> {
                 List<Reply> children = new ArrayList<>();
                 children.add(new Reply.Status(value.kind() == Json.Kind.ARRAY ? "[" : "{"));
                 value.forEachChild((name, child) -> {
                     if (name != null) {
-                        Reply.checkItems(++items[0]);
-                        children.add(new Reply.Bulk(name));
+                        shown.item();
+                        children.add(shown.text(name));
                     }
-                    return children.add(replyOf(selection, child, items));
+                    return children.add(replyOf(selection, child, shown));
                 });
                 yield new Reply.Array(children);
             }

@@ -38,7 +38,7 @@ record Merge(SipHash hash) {
 
     /** About how many steps it takes to merge a patch into one value, beside what is copied. */
     static long steps(JsonParser.Parsed patch) {
-        return (long) patch.count() * MEMBER_STEPS;
+        return (long) patch.count() * MEMBER_STEPS + patch.value().bytes() / Selection.BYTES_PER_NAME_STEP;
     }
 
     /** The old value with the patch merged in. The patch stays as it is; the old value must not be used any more. */

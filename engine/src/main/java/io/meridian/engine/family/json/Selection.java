@@ -25,6 +25,9 @@ final class Selection {
     /** Elements that are further apart than this are looked up, each on its own. */
     private static final int GONE_THROUGH_MAX = 16;
 
+    /** To hash or compare this many bytes of a name or a pattern takes as long as a step. */
+    static final int BYTES_PER_NAME_STEP = 16;
+
     private static final Reply.Failure TOO_NESTED =
             new Reply.Failure("ERR the path takes more than 160 steps inside of each other");
 
@@ -200,14 +203,22 @@ final class Selection {
     /** Whether a pattern is found in a text; an invalid one never is. */
     boolean isFound(Bytes patternText, Bytes text) {
         TextPattern current = pattern;
+        count(patternText.length() / BYTES_PER_NAME_STEP);
         if (current == null || !patternText.equals(this.patternText)) {
             current = TextPattern.of(patternText);
-            count(patternText.length() + current.length());
+            count(patternText.length() + current.partsAdded());
             this.patternText = patternText;
             this.pattern = current;
         }
         count(current.steps(text));
         return current.isIn(text);
+    }
+
+    /** Looks for a member of an object, and counts what that takes. */
+    Json.@Nullable Member member(Json value, Bytes name) {
+        // In a packed object, a name is looked for from the beginning; in a large one, all of it is hashed.
+        count(1 + (value instanceof PackedJson ? value.size() / 8 : 0) + name.length() / BYTES_PER_NAME_STEP);
+        return value.member(name);
     }
 
     void count(long more) {
@@ -265,12 +276,6 @@ final class Selection {
                 throw new CommandException(TOO_NESTED);
             }
             return true;
-        }
-
-        private Json.@Nullable Member member(Json value, Bytes name) {
-            // In a packed object, a name is looked for from the beginning.
-            count(value instanceof PackedJson ? 1 + value.size() / 8 : 1);
-            return value.member(name);
         }
 
         private void follow(Json value, @Nullable Place place, int index) {

@@ -16,6 +16,9 @@ final class TextPattern {
     /** The most steps of a pattern, beyond which it counts as invalid: {@code (a{1000}){1000}} is a short text. */
     private static final int LENGTH_MAX = 5_000;
 
+    /** The same for its parts, each repetition counted: an empty group makes no step, but takes its time. */
+    private static final int PARTS_MAX = 8 * LENGTH_MAX;
+
     /** The longest text of a pattern. It may come from a document, and its parts take many times as much. */
     private static final int TEXT_BYTES_MAX = 64 * 1024;
 
@@ -84,6 +87,7 @@ final class TextPattern {
     private final List<Step> program = new ArrayList<>();
     // Steps, and the ranges that one looks through for a character.
     private long weight;
+    private int partsAdded;
     private final boolean isPattern;
     // Both are kept from text to text: for a short one, making them would cost more than all else.
     private States now;
@@ -108,9 +112,9 @@ final class TextPattern {
         return new TextPattern(text);
     }
 
-    /** How many steps the program has. */
-    int length() {
-        return program.size();
+    /** The work of making the program: how many parts were gone through, each repetition counted. */
+    int partsAdded() {
+        return partsAdded;
     }
 
     /** About how many steps {@link #isIn} takes at most, as a path counts them. */
@@ -191,6 +195,9 @@ final class TextPattern {
 
     /** Appends the steps of a part; they go on behind the last of them. */
     private void add(Part part) {
+        if (++partsAdded > PARTS_MAX) {
+            throw new IllegalArgumentException("a pattern that has too many parts");
+        }
         switch (part) {
             case OneOf _, Boundary _ -> step(part, program.size() + 1, NONE);
             case Sequence(List<Part> parts) -> {

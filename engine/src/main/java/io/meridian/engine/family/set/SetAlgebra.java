@@ -205,7 +205,7 @@ final class SetAlgebra {
             result.isCopyOf(first);
         }
         List<SetValue> distinct = others.stream().distinct().toList();
-        if ((long) first.size() * distinct.size() <= size(distinct)) {
+        if (first.looks(first.size()) * distinct.size() <= members(sets)) {
             result.looksAt(first.looks(first.size()) * Math.max(1, distinct.size()));
             lookUpEach(first, distinct, result);
         } else {

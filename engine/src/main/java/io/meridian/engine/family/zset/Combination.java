@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /**
  * ZUNION, ZINTER, ZDIFF and their kin: they combine several sorted sets, or sets, whose members count as having score 1
@@ -35,6 +35,9 @@ final class Combination {
 
     /** The most members that are looked at again for sets named more than once: some tenths of a second. */
     private static final int REPEATED_MAX = 1 << 21;
+
+    /** No listpack takes more looks: its members, with their scores, are shorter than two. */
+    private static final int LISTPACK_LOOKS_MAX = 4 * SortedSetValue.LISTPACK_MEMBERS_MAX;
 
     private static final Reply.Failure REPEATED = new Reply.Failure(
             "ERR sets that are named again have more than " + REPEATED_MAX + " members: give them a weight instead");
@@ -297,12 +300,12 @@ final class Combination {
     private void run(List<Source> sources, Result result, LongConsumer looks) {
         switch (kind) {
             case UNION -> {
-                checkRepeated(sources, Integer.MAX_VALUE);
+                checkRepeated(sources, Source::looks);
                 looks.accept(looksAtAll(sources));
                 unite(sources, result);
             }
             case INTERSECTION, COUNT -> {
-                checkRepeated(sources, sources.getFirst().size());
+                checkRepeated(sources, _ -> sources.getFirst().looks());
                 visitShared(sources, looks, (member, score) -> {
                     result.put(member, score);
                     return true;
@@ -316,18 +319,18 @@ final class Combination {
      * Refuses a set that is named so often that a few words make long work. One look for all its names would not do:
      * adding scores one by one, as Redis does, may end in another last digit than a product.
      *
-     * @param membersMax how many members of a set are looked at, at most
+     * @param looks the work for each time that a set is named: long members count for more
      */
-    private static void checkRepeated(List<Source> sources, int membersMax) {
-        long all = members(sources.stream(), membersMax);
-        long once = members(sources.stream().map(Source::unweighted).distinct(), membersMax);
+    private static void checkRepeated(List<Source> sources, ToLongFunction<Source> looks) {
+        long all = sources.stream().mapToLong(looks).sum();
+        long once = sources.stream()
+                .map(Source::unweighted)
+                .distinct()
+                .mapToLong(looks)
+                .sum();
         if (all - once > REPEATED_MAX) {
             throw new CommandException(REPEATED);
         }
-    }
-
-    private static long members(Stream<Source> sources, int membersMax) {
-        return sources.mapToLong(source -> Math.min(source.size(), membersMax)).sum();
     }
 
     private void unite(List<Source> sources, Result into) {
@@ -371,8 +374,7 @@ final class Combination {
         if (others.stream().anyMatch(first::isSameAs)) {
             return;
         }
-        long members = others.stream().mapToLong(Source::size).sum();
-        if ((long) first.size() * others.size() <= members || first.size() <= SortedSetValue.LISTPACK_MEMBERS_MAX) {
+        if (first.looks() * others.size() <= looksAtAll(others) || first.looks() <= LISTPACK_LOOKS_MAX) {
             looks.accept(first.looks() * Math.max(1, others.size()));
             first.visit((member, score) -> {
                 if (others.stream().allMatch(other -> Double.isNaN(other.score(member)))) {

@@ -54,6 +54,46 @@ class JsonLimitsTest {
     }
 
     @Test
+    void aLongNameCountsEachTimeItIsLookedFor() {
+        String name = "n".repeat(500_000);
+        String often = "$" + array(20, "0") + array(20, "0");
+        document("[[{\"a\":\"" + "x".repeat(5_000) + "\",\"" + name + "\":1}]]");
+
+        refused(TOO_MANY_STEPS, "JSON.DEL", "d", often + ".other" + name);
+        refused(TOO_MANY_STEPS, "JSON.DEL", "d", often + "[?($[0][0]==$[0][0])].x");
+        refused(TOO_MANY_STEPS, "JSON.MERGE", "d", often, "{\"other" + name + "\":null}");
+    }
+
+    @Test
+    void aLongPatternCountsEachTimeItIsUsed() {
+        document("[[[\"x\"]]]");
+
+        refused(TOO_MANY_STEPS, "JSON.DEL", "d", "$" + OFTEN + "[?(@=~\"" + "p".repeat(100_000) + "\")]");
+    }
+
+    @Test
+    void aPatternOfManyEmptyGroupsThatAreRepeatedIsNone() {
+        String repeated = "(?:a" + "()".repeat(1_000) + "){100}";
+
+        assertThat(TextPattern.of(Bytes.of(repeated)).isIn(Bytes.of("a".repeat(100))))
+                .isFalse();
+        assertThat(TextPattern.of(Bytes.of("(?:a()){1000}")).isIn(Bytes.of("a".repeat(1_000))))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JSON.OBJKEYS", "JSON.RESP"})
+    void longNamesAreNotShownWithoutEnd(String command) {
+        document("[{\"" + "n".repeat(100_000) + "\":1}]");
+
+        refused(
+                "ERR the reply would take more than 64 MiB: ask for less at a time",
+                command,
+                "d",
+                "$" + array(700, "0"));
+    }
+
+    @Test
     void whatIsDeletedMemberByMemberLeavesTheAccount() {
         GroupKeys keys = new GroupKeys(1);
 
