@@ -166,6 +166,11 @@ class DumpCommandsTest {
     }
 
     @Test
+    void aKnownTypeIsTakenFromALaterRedis() {
+        restore("k", sealed("0005 68656c6c6f", 14), "REPLACE").is(OK);
+    }
+
+    @Test
     void whatIsWrongIsToldInTheOrderOfRedis() {
         redis.run("SET there v").is(OK);
 
@@ -178,7 +183,7 @@ class DumpCommandsTest {
         redis.run("RESTORE k 0 x IDLETIME -1").fails("ERR Invalid IDLETIME value, must be >= 0");
         redis.run("RESTORE k 0 x FREQ 256").fails("ERR Invalid FREQ value, must be >= 0 and <= 255");
         redis.run("RESTORE k 0 x FREQ 1 IDLETIME 1").failsWith(Errors.SYNTAX);
-        restore("k", sealed("0005 68656c6c6f", 13), "REPLACE").fails(WRONG_CHECKSUM);
+        restore("k", sealed("0005 68656c6c6f", 15), "REPLACE").fails(WRONG_CHECKSUM);
         redis.run("DBSIZE").is(1);
     }
 
