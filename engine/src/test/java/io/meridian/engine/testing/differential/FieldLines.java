@@ -102,8 +102,10 @@ public final class FieldLines implements CommandGenerator {
 
     private static Object amount(Draw draw, boolean inSeconds, boolean isAbsolute) {
         if (draw.chance(0.1)) {
-            // Past, refused, or at the limit.
-            return draw.oneOf("0", "0", "-1", "abc", "", "9223372036854775807", "70368744177664", "70368744178");
+            // Past, refused, or at the limit. No duration that is taken: of two equal ones, GT and LT would tell
+            // whether a millisecond has passed between them.
+            String beyondInSeconds = inSeconds || isAbsolute ? "70368744178" : "70368744177664";
+            return draw.oneOf("0", "0", "-1", "abc", "", "9223372036854775807", "70368744177664", beyondInSeconds);
         }
         if (!isAbsolute) {
             return Long.toString(draw.farAwayFromNow(inSeconds));
