@@ -56,6 +56,9 @@ final class EntryBuilder {
             // Shared by all entries in flight: a short command in each of them can copy all the data there is.
             writer.add(new Section.Room(isFull ? 0 : left / entriesInFlightMax));
         }
+        if (room.isOverdrawn(left)) {
+            writer.add(new Section.Overdrawn(Section.Overdrawn.ALL));
+        }
         List<Section> ofDatabases = evictions.sectionsFor(proposal);
         ofDatabases.forEach(writer::add);
         // The sections cover all databases that are written to, or there are none.

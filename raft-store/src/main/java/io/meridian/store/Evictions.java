@@ -143,6 +143,9 @@ final class Evictions {
             long mayStay = Math.max(0, left - bytes) + (canEvict ? slack : 0);
             sections.add(
                     new Section.DatabaseRoom(database, isFull ? 0 : Math.max(1, most / entriesInFlightMax), mayStay));
+            if (isFull && room.isOverdrawn(database, used)) {
+                sections.add(new Section.Overdrawn(database));
+            }
         }
         return !canEvict || left + slack >= bytes;
     }

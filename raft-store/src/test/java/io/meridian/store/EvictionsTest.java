@@ -17,6 +17,8 @@ import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,6 +115,23 @@ final class EvictionsTest {
         assertThat(apply(5, build(again, "SET other " + "x".repeat(20_000)), again))
                 .isEqualTo(mayGoLater ? Reply.OK : Errors.OUT_OF_MEMORY);
         assertThat(has("booking")).isEqualTo(!mayGoLater);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80000, false, true", "50000, false, false", "80000, true, true", "50000, true, false"})
+    void whatAddsLittleIsTakenUpToAQuarterBeyondTheLimit(long limit, boolean isOfDatabase, boolean isTaken) {
+        apply(1, new Section.Genesis(1, 1));
+        apply(2, new Section.Room(Long.MAX_VALUE), "SET k " + "x".repeat(90_000));
+        MemoryRules.OfDatabase own = new MemoryRules.OfDatabase(Optional.of(limit), Optional.empty());
+        MemoryRules plenty = MemoryRules.of(1 << 20);
+        room.rules(
+                isOfDatabase
+                        ? new MemoryRules(plenty.bytesMax(), plenty.policy(), Map.of(0, own))
+                        : MemoryRules.of(limit));
+        Proposal renames = new Proposal(batcher, List.of());
+
+        assertThat(apply(3, build(renames, "RENAME k longer"), renames))
+                .isEqualTo(isTaken ? Reply.OK : Errors.OUT_OF_MEMORY);
     }
 
     /** Else the leader would make one entry after another for as long as the key is written to. */

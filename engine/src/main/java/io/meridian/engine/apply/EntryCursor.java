@@ -122,6 +122,15 @@ public final class EntryCursor {
                         state.keys().room().is(room.database(), room.bytes(), room.mayStay());
                         yield NONE;
                     }
+                    case Section.Overdrawn all
+                    when all.database() == Section.Overdrawn.ALL -> {
+                        state.keys().room().allAreOverdrawn();
+                        yield NONE;
+                    }
+                    case Section.Overdrawn one -> {
+                        state.keys().room().overdrawn(one.database());
+                        yield NONE;
+                    }
                     case Section.Evict evict -> new Reply[] {Reply.Int.of(evict(evict))};
                     case Section.Calendar calendar -> {
                         state.keys().aheadMillis(calendar.aheadMillis());

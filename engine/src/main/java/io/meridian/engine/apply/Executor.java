@@ -8,6 +8,7 @@ import io.meridian.engine.Moment;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CorruptEntryException;
@@ -42,11 +43,20 @@ final class Executor {
     Reply write(int database, int number, Args line, Moment at, boolean isFull) {
         if (commands.requireAgain(line) instanceof Command.Write write) {
             keys.effects().event(write.spec().event());
-            return isFull && write.spec().has(Flag.DENYOOM)
+            return (isFull && write.spec().has(Flag.DENYOOM)) || addsToOverdrawn(write.spec())
                     ? Errors.OUT_OF_MEMORY
                     : run(write.parser().parseAgain(line), database, number, at, isFull);
         }
         throw new CorruptEntryException("a command that is no write: " + line.textAt(0));
+    }
+
+    /** A script may only remove: each of its commands is looked at. */
+    private boolean addsToOverdrawn(Spec spec) {
+        return keys.room().isOverdrawn()
+                && !spec.addsNothing()
+                && !spec.keys().isEmpty()
+                && spec.family() != Family.SCRIPTING
+                && !spec.has(Flag.COUNTS_LISTENERS);
     }
 
     /** Runs a parsed write. */
@@ -117,7 +127,7 @@ final class Executor {
         Reply write(Spec spec, int number, Supplier<Command.Action> action) {
             // The setting of the command before does not count, be it a script's.
             keys.room().fillsOnlyFreed(isFull && spec.has(Flag.DENYOOM));
-            if (isFull && writes == 0 && spec.has(Flag.DENYOOM)) {
+            if ((isFull && writes == 0 && spec.has(Flag.DENYOOM)) || addsToOverdrawn(spec)) {
                 return Errors.OUT_OF_MEMORY;
             }
             keys.effects().event(spec.event());

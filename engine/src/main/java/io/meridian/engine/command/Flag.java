@@ -60,7 +60,7 @@ public enum Flag {
     TELLS_OF_NODE,
     /** Its key gets an element, unless it is refused: a client that waits for that tries right behind it. */
     BRINGS_ELEMENTS,
-    /** A write that names no key, and can only make the data smaller. */
+    /** A write that can only make the data smaller, though the flags of its keys do not say so, or it names none. */
     REMOVES,
     /** Changes the numbered database of the commands behind it. */
     SELECTS,

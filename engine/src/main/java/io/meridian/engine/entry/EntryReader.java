@@ -99,6 +99,8 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
                 }
                 yield new Section.DatabaseRoom(database, bytes, in.varint());
             }
+            case EntryWriter.OVERDRAWN -> new Section.Overdrawn(database(in));
+            case EntryWriter.ALL_OVERDRAWN -> new Section.Overdrawn(Section.Overdrawn.ALL);
             case EntryWriter.EVICT -> evict(in);
             default -> throw NewerVersionException.unknown("a section of kind " + kind);
         };

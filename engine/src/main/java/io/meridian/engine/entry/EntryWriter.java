@@ -21,6 +21,8 @@ import java.util.zip.CRC32C;
  *         | 6 database:varint bytes:varint mayStay:varint           how much memory the commands of a database may take
  *         | 7 database:varint number:u8 chosenAt:varint
  *             count:varint key:bytes*                               keys that are evicted
+ *         | 8 database:varint                                       a database that is far beyond its memory
+ *         | 9                                                       all databases are
  * </pre>
  */
 public final class EntryWriter {
@@ -33,6 +35,8 @@ public final class EntryWriter {
     static final int LEVEL = 5;
     static final int DATABASE_ROOM = 6;
     static final int EVICT = 7;
+    static final int OVERDRAWN = 8;
+    static final int ALL_OVERDRAWN = 9;
 
     /** The offset of the checksum, which covers the format before it, and all from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -104,6 +108,11 @@ public final class EntryWriter {
                 out.varint(room.database());
                 out.varint(room.bytes());
                 out.varint(room.mayStay());
+            }
+            case Section.Overdrawn all when all.database() == Section.Overdrawn.ALL -> out.u8(ALL_OVERDRAWN);
+            case Section.Overdrawn one -> {
+                out.u8(OVERDRAWN);
+                out.varint(one.database());
             }
             case Section.Evict evict -> {
                 out.u8(EVICT);

@@ -32,6 +32,16 @@ public sealed interface Section {
     record DatabaseRoom(int database, long bytes, long mayStay) implements Section {}
 
     /**
+     * A database is far beyond its memory: in this entry only what removes may change its keys. Without it commands
+     * that Redis lets through when memory is full, as XREADGROUP and RENAME, could take memory without end.
+     *
+     * @param database {@link #ALL} where it is the leader's node that is so far beyond its limit
+     */
+    record Overdrawn(int database) implements Section {
+        public static final int ALL = -1;
+    }
+
+    /**
      * Removes keys because the leader's memory is full: which ones it has chosen by what it knows of their use.
      *
      * @param chosenAt the group's version when they were chosen; those that were changed later stay

@@ -5,6 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.value.StringValue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -41,6 +42,8 @@ public final class EntryRoom {
     private final TreeMap<Integer, Room> ofDatabases = new TreeMap<>();
     // Bytes of the keys that the entry was to evict and that stay, by database.
     private final TreeMap<Integer, Long> stayed = new TreeMap<>();
+    private final TreeSet<Integer> overdrawn = new TreeSet<>();
+    private boolean areAllOverdrawn;
     private Room ofOthers = new Room(Long.MAX_VALUE);
     // Bytes that the whole entry has taken, beside the shares.
     private long taken;
@@ -78,6 +81,8 @@ public final class EntryRoom {
         taken = 0;
         ofDatabases.clear();
         stayed.clear();
+        overdrawn.clear();
+        areAllOverdrawn = false;
         ofOthers = new Room(Long.MAX_VALUE);
         room = ofOthers;
     }
@@ -99,6 +104,27 @@ public final class EntryRoom {
      */
     public void is(int itsDatabase, long bytes, long mayStay) {
         ofDatabases.put(itsDatabase, new Room(stayed.getOrDefault(itsDatabase, 0L) > mayStay ? 0 : bytes));
+    }
+
+    /** Notes that a database is far beyond its memory, for this entry. */
+    public void overdrawn(int itsDatabase) {
+        overdrawn.add(itsDatabase);
+    }
+
+    /** The same of all databases. */
+    public void allAreOverdrawn() {
+        areAllOverdrawn = true;
+    }
+
+    /** Whether the database of the command or transaction is far beyond its memory. */
+    public boolean isOverdrawn() {
+        return areAllOverdrawn || (!overdrawn.isEmpty() && overdrawn.contains(database));
+    }
+
+    void checkNotOverdrawn() {
+        if (isOverdrawn()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
     }
 
     /** Gives the next command or transaction of the entry its share. */

@@ -93,6 +93,9 @@ public interface Keyspace extends KeyspaceView {
      */
     void takes(long bytes);
 
+    /** Refuses with OOM a command that mostly removes and is about to add, where its database is far beyond full. */
+    void checkNotOverdrawn();
+
     /**
      * Says that the command's reply is about to take so many bytes that are not its own: they need no room in the
      * keyspace.

@@ -138,6 +138,11 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     @Override
+    public void checkNotOverdrawn() {
+        keys.room().checkNotOverdrawn();
+    }
+
+    @Override
     public boolean mayAnswer(long bytes) {
         return keys.room().mayAnswer(bytes);
     }

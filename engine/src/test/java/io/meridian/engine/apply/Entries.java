@@ -56,6 +56,15 @@ final class Entries {
         return writer.finish();
     }
 
+    /** An entry of a leader for which a database is far beyond its memory. */
+    Bytes overdrawn(int database, long millis, Bundle bundle) {
+        writer.begin(millis, millis * 31);
+        writer.add(new Section.Room(0));
+        writer.add(new Section.Overdrawn(database));
+        writer.addRefused(bundle, AllCommands.TABLE, _ -> true);
+        return writer.finish();
+    }
+
     /** An entry of a leader that has room for so many bytes. */
     Bytes withRoom(long bytes, long millis, Bundle... bundles) {
         writer.begin(millis, millis * 31);

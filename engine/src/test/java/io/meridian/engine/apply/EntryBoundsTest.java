@@ -12,6 +12,7 @@ import io.meridian.engine.Moment;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.list.ListValue;
@@ -32,6 +33,48 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EntryBoundsTest {
     private final Entries entries = new Entries();
     private final GroupState state = GroupState.begun(AllCommands.TABLE, 1, 2);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XREADGROUP GROUP g c STREAMS s >",
+                "XCLAIM s g c 0 1-1 FORCE",
+                "XAUTOCLAIM s g new 0 0",
+                "XNACK s g FAIL IDS 1 1-1 FORCE",
+                "RENAME s longer",
+                "SMOVE set other a"
+            })
+    void farBeyondItsMemoryADatabaseTakesOnlyWhatRemoves(String line) {
+        apply(state, entries.entry(1, entries.bundle("XADD s 1-1 f v", "XGROUP CREATE s g 0", "SADD set a b")));
+
+        assertThat(apply(state, entries.overdrawn(Section.Overdrawn.ALL, 2, entries.bundle(line))))
+                .containsExactly(Errors.OUT_OF_MEMORY);
+        assertThat(apply(state, entries.overdrawn(77, 3, entries.bundle(line))))
+                .noneMatch(Reply.Failure.class::isInstance);
+        String[] removing = {
+            "XACK s g 1-1",
+            "XDEL s 1-1",
+            "XTRIM s MAXLEN 0",
+            "LTRIM l 0 1",
+            "ZREMRANGEBYRANK z 0 1",
+            "SPOP set",
+            "EVAL return(redis.call('DEL',KEYS[1])) 1 s",
+            "FLUSHALL"
+        };
+        assertThat(apply(state, entries.overdrawn(Section.Overdrawn.ALL, 4, entries.bundle(removing))))
+                .noneMatch(Reply.Failure.class::isInstance);
+    }
+
+    /** Kept, it might be copied: by each replica, and again with each replay. */
+    @Test
+    void notEvenOneReplyOfAnyLengthIsKept() {
+        List<Reply> parts = List.of(
+                new Reply.Bulk(Bytes.of(new byte[1 << 20], 0, 100_000)),
+                new Reply.Bulk(Bytes.of(new byte[1 << 20], 0, 100_000)));
+        Reply huge = new Reply.Array(Collections.nCopies(15_000, new Reply.Array(parts)));
+
+        assertThat(new ReplyBudget().written(huge)).isInstanceOf(Reply.Failure.class);
+    }
 
     /** One entry of 2,000 bytes would else take some GiB before its leader could look at its memory. */
     @Test

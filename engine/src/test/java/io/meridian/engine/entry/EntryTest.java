@@ -102,7 +102,7 @@ class EntryTest {
     /** Damage that a right checksum covers: what a defect of ours would write. */
     @Test
     void sectionsThatCannotBeAreRefused() {
-        assertRefused("a section of kind 9 is unknown to this version of Meridian: start a newer one", 9);
+        assertRefused("a section of kind 99 is unknown to this version of Meridian: start a newer one", 99);
         assertRefused("a group level of 0", EntryWriter.LEVEL, 0, 0);
         assertRefused("ends", EntryWriter.GENESIS, 0);
         assertRefused("a bundle numbered 0", EntryWriter.WRITES, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0);

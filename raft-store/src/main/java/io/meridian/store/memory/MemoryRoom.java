@@ -22,6 +22,9 @@ public final class MemoryRoom {
     /** The part of its limit that a node may hold beyond it: evictions come a moment after the write. */
     private static final int SLACK_PART = 32;
 
+    /** The part of its limit beyond it that commands may take which Redis lets through when memory is full. */
+    private static final int OVERDRAWN_PART = 4;
+
     /** More than any heap, and small enough that a few of them add up without overflow. */
     private static final long BYTES_MAX = 1L << 60;
 
@@ -102,6 +105,17 @@ public final class MemoryRoom {
         long all = usedByPayers == 0 ? used.getAsLong() : usedByPayers;
         // At least one byte, so that it comes to an end.
         return usedByIt >= all ? debt : Math.max(1, (long) ((double) debt * usedByIt / all));
+    }
+
+    /** Whether the node, with so many bytes {@link #left}, is far beyond its limit. */
+    public boolean isOverdrawn(long left) {
+        return -left > rules.bytesMax() / OVERDRAWN_PART;
+    }
+
+    /** Whether a database that takes so many bytes is far beyond its limit. */
+    public boolean isOverdrawn(int database, long usedByIt) {
+        long limit = rules.bytesMaxOf(database);
+        return usedByIt - limit > limit / OVERDRAWN_PART;
     }
 
     /** Bytes that a database may take for a moment beyond its limit. */

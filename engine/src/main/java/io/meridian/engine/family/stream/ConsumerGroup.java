@@ -68,6 +68,7 @@ final class ConsumerGroup {
     /** Says what a consumer is about to take, if it is new; refuses a long name where memory is full. */
     void takesIfNew(Keyspace keys, Bytes stream, Bytes name) {
         if (!consumers.containsKey(name)) {
+            keys.checkNotOverdrawn();
             keys.takes((long) NAME_WEIGHT * name.length());
             keys.happened(stream, KeyEvent.XGROUP_CREATECONSUMER);
         }

@@ -5,6 +5,7 @@ import static io.meridian.engine.command.Family.STREAM;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.Flag.LOADING;
+import static io.meridian.engine.command.Flag.REMOVES;
 import static io.meridian.engine.command.Flag.STALE;
 import static io.meridian.engine.command.KeyFlag.DELETE;
 import static io.meridian.engine.command.KeyFlag.INSERT;
@@ -35,7 +36,7 @@ import java.util.function.Function;
 /** Commands on the groups of a stream: who has which entry. */
 public final class GroupCommands {
     public static final List<Command> ALL = List.of(
-            STREAM.write("XACK", -4, key(1, RW, UPDATE), "5.0.0", GroupCommands::acknowledge, FAST),
+            STREAM.write("XACK", -4, key(1, RW, UPDATE), "5.0.0", GroupCommands::acknowledge, FAST, REMOVES),
             STREAM.write("XACKDEL", -6, key(1, RW, UPDATE, DELETE), "8.2.0", Deletion::acknowledge, FAST)
                     .tells(KeyEvent.XDEL),
             STREAM.write("XAUTOCLAIM", -6, key(1, RW, DELETE), "6.2.0", Claims::automatic, FAST),

@@ -139,7 +139,8 @@ public final class StreamValue implements Value {
         ownsTail = true;
         blockBytes += block(to - 1).memoryBytes();
         size++;
-        added++;
+        // XSETID may have set it to the largest number.
+        added += added == Long.MAX_VALUE ? 0 : 1;
         lastId = entry.id();
     }
 
