@@ -88,6 +88,7 @@ public final class PeerChannels {
                     .addFirst(new LinkDelayHandler(
                             () -> delay.nanos(self.node(), peer), () -> delay.nanos(peer, self.node())));
         }
+        tls.ifPresent(secured -> secured.connections().add(socket));
         return socket;
     }
 }

@@ -63,7 +63,8 @@ public final class PeerServer implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.bind())
                 .bossEventLoopGroup(settings.threads().eventLoops())
                 .workerEventLoopGroup(settings.threads().eventLoops())
-                .channelType(NioServerSocketChannel.class)
+                .channelFactory(() ->
+                        settings.tls().map(tls -> tls.connections().listening()).orElseGet(NioServerSocketChannel::new))
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .intercept(guard)
                 .executor(Runnable::run)

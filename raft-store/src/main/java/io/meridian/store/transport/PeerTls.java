@@ -9,5 +9,6 @@ import io.netty.handler.ssl.SslContext;
  * @param client for connections to other nodes
  * @param server for connections from them; asks for a certificate
  * @param addresses of the nodes: a node's certificate names the host at which others reach it
+ * @param connections is told of each that is opened or accepted
  */
-public record PeerTls(SslContext client, SslContext server, PeerAddresses addresses) {}
+public record PeerTls(SslContext client, SslContext server, PeerAddresses addresses, PeerConnections connections) {}

@@ -117,10 +117,15 @@ public final class Authority {
      * @param hosts the names and addresses at which clients and other nodes reach the node
      */
     public void certify(String node, Collection<String> hosts) throws IOException {
+        certify(node, hosts, NODE_VALID);
+    }
+
+    /** The same with a certificate that is valid for so long. */
+    public void certify(String node, Collection<String> hosts, Duration valid) throws IOException {
         try {
             KeyPair pair = newKey();
             JcaX509v3CertificateBuilder builder =
-                    builder(certificate.getSubjectX500Principal(), NODE_VALID, new X500Principal("CN=" + node), pair);
+                    builder(certificate.getSubjectX500Principal(), valid, new X500Principal("CN=" + node), pair);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {

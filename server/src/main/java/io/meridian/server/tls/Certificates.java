@@ -5,7 +5,9 @@ import io.grpc.netty.GrpcSslContexts;
 import io.meridian.router.tls.ClientTls;
 import io.meridian.server.config.TlsSettings;
 import io.meridian.store.transport.PeerAddresses;
+import io.meridian.store.transport.PeerConnections;
 import io.meridian.store.transport.PeerTls;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -16,14 +18,18 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node shows of itself and whom it trusts, read anew when the files change. Connections that are open stay as
- * they are. Safe for any thread.
+ * What a node shows of itself and whom it trusts, read anew when the files change. Open connections of clients stay as
+ * they are, those of nodes as long as the certificate that the other end has shown is valid. Safe for any thread.
  */
 public final class Certificates {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -33,6 +39,7 @@ public final class Certificates {
     private static final long WARNED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private final TlsSettings settings;
+    private final PeerConnections peers = new PeerConnections();
     private volatile Contexts newest;
     // For look only.
     private String lastProblem = "";
@@ -84,12 +91,13 @@ public final class Certificates {
 
     /**
      * Looks whether the files have changed, and takes on what they say now. While that makes no sense, as when only one
-     * of them was replaced, the node goes on with what it has.
+     * of them was replaced, the node goes on with what it has. Ends connections with nodes that are trusted no more.
      */
     public synchronized void look(long nowMillis) {
         try {
             PemFiles files = read(settings);
             if (!files.isLike(newest.files())) {
+                requireNoWorse(files);
                 newest = contextsOf(files);
                 LOG.info("the certificate in {} is used from now on", settings.certificate());
             }
@@ -101,6 +109,7 @@ public final class Certificates {
                 LOG.warn("the certificates stay as they were: {}", problem);
             }
         }
+        endUntrusted();
         long left = endMillis() - nowMillis;
         if (left < SOON_MILLIS && nowMillis - warnedMillis > WARNED_MILLIS) {
             warnedMillis = nowMillis;
@@ -108,6 +117,47 @@ public final class Certificates {
                     "the certificate in {}, or the authority that signed it, {}",
                     settings.certificate(),
                     left < 0 ? "has ended" : "ends in " + TimeUnit.MILLISECONDS.toHours(left) + " hours");
+        }
+    }
+
+    /** Refuses files that would put out a node whose present ones are good. */
+    private void requireNoWorse(PemFiles files) throws IOException {
+        Optional<String> problem = ownProblem(files);
+        if (problem.isPresent() && ownProblem(newest.files()).isEmpty()) {
+            throw new IOException("the certificate in " + settings.certificate() + " is not valid: " + problem.get());
+        }
+    }
+
+    /** Clients may go by other authorities than nodes do. */
+    private Optional<String> ownProblem(PemFiles files) {
+        List<X509Certificate> chain = List.of(files.chain());
+        return settings.betweenNodes() ? files.problemWith(chain) : PemFiles.problemWithDates(chain.getFirst());
+    }
+
+    private void endUntrusted() {
+        PemFiles files = newest.files();
+        List<Channel> untrusted = new ArrayList<>();
+        peers.byChain()
+                .forEach((chain, connections) -> files.problemWith(chain).ifPresent(problem -> {
+                    LOG.warn(
+                            "the certificate of the node at {} is valid no more, and its connections end: {}",
+                            connections.getFirst().remoteAddress(),
+                            problem);
+                    untrusted.addAll(connections);
+                }));
+        if (untrusted.isEmpty()) {
+            return;
+        }
+        try {
+            // New contexts know none of the old sessions, which could be resumed without a look at any certificate.
+            newest = contextsOf(files);
+        } catch (IOException failed) {
+            LOG.error("TLS cannot be set up anew, so a node that is not trusted may come back for a while", failed);
+        }
+        for (Channel connection : untrusted) {
+            // Past gRPC's handlers, which would wait for the calls to end.
+            var _ = Objects.requireNonNullElse(connection.pipeline().firstContext(), connection)
+                    .close();
         }
     }
 
@@ -143,7 +193,8 @@ public final class Certificates {
                 ? Optional.of(new PeerTls(
                         new ReloadedContext(() -> newest.toNodes()),
                         new ReloadedContext(() -> newest.fromNodes()),
-                        addresses))
+                        addresses,
+                        peers))
                 : Optional.empty();
     }
 }

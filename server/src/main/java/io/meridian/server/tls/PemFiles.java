@@ -11,13 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -155,6 +160,38 @@ final class PemFiles {
 
     private static long endMillis(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant().toEpochMilli();
+    }
+
+    /** Why a node that shows this chain is not trusted now, by these authorities; empty where it is. */
+    Optional<String> problemWith(List<X509Certificate> shown) {
+        if (shown.isEmpty()) {
+            return Optional.of("there is none");
+        }
+        try {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (X509Certificate authority : authorities) {
+                trusted.setCertificateEntry(Integer.toString(trusted.size()), authority);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            ((X509TrustManager) trust.getTrustManagers()[0])
+                    .checkClientTrusted(shown.toArray(X509Certificate[]::new), "UNKNOWN");
+        } catch (GeneralSecurityException | IOException refused) {
+            return Optional.of(String.valueOf(refused.getMessage()));
+        }
+        // A certificate that is itself among the authorities has passed without a look at them.
+        return problemWithDates(shown.getFirst());
+    }
+
+    /** Why a certificate is not valid at this time; empty where it is. */
+    static Optional<String> problemWithDates(X509Certificate certificate) {
+        try {
+            certificate.checkValidity();
+            return Optional.empty();
+        } catch (CertificateException outside) {
+            return Optional.of(String.valueOf(outside.getMessage()));
+        }
     }
 
     boolean isLike(@Nullable PemFiles other) {

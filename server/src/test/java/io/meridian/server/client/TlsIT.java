@@ -181,6 +181,47 @@ final class TlsIT {
         assertThat(asked(Optional.of(shown(folder, "client"))).getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
     }
 
+    @Test
+    void aNodeWhoseCertificateEndsIsPutOutAndStaysOut() throws Exception {
+        Authority.in(folder, "test").certify("brief", HERE, Duration.ofSeconds(8));
+        ManagedChannel channel = cluster.channel("eu-1", "us-1", Optional.of(shown(folder, "brief")));
+        try {
+            assertThat(asked(channel).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+
+            Await.until("it is refused", () -> {
+                channel.resetConnectBackoff();
+                return String.valueOf(asked(channel).getDescription()).contains("does not accept this one's");
+            });
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void nothingMoreIsSentToANodeWhoseAuthorityIsTrustedNoMore() throws Exception {
+        Path own = Files.createDirectory(folder.resolve("own"));
+        for (String file : List.of("node.pem", "node-key.pem", "authority.pem")) {
+            Files.copy(folder.resolve(file), own.resolve(file));
+        }
+        Certificates certificates = shown(own, "node", Authority.certificateIn(own));
+        ManagedChannel channel = cluster.channel("eu-1", "us-1", Optional.of(certificates));
+        try {
+            certificates.look(0);
+            assertThat(asked(channel).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+
+            Files.delete(Authority.certificateIn(own));
+            Authority.in(own, "test").certify("node", HERE);
+            certificates.look(0);
+
+            Await.until("it refuses", () -> {
+                channel.resetConnectBackoff();
+                return String.valueOf(asked(channel).getDescription()).contains("does not accept the other's");
+            });
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     /** This is what both logs of a node's streams to others print. */
     @Test
     void aNodeThatIsRefusedReadsWhy() throws Exception {
@@ -253,14 +294,20 @@ final class TlsIT {
     private static Status asked(Optional<Certificates> shown) {
         ManagedChannel channel = cluster.channel("eu-1", "us-1", shown);
         try {
+            return asked(channel);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static Status asked(ManagedChannel channel) {
+        try {
             var _ = StorePeerGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
                     .introduce(Introduction.getDefaultInstance());
             return Status.OK;
         } catch (StatusRuntimeException refused) {
             return refused.getStatus();
-        } finally {
-            channel.shutdownNow();
         }
     }
 }

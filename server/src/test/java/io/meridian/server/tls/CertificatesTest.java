@@ -86,6 +86,27 @@ final class CertificatesTest {
                 .isBetween(TimeUnit.DAYS.toMillis(2), TimeUnit.DAYS.toMillis(3));
     }
 
+    @Test
+    void aGoodCertificateIsNotReplacedByOneThatHasEndedOrIsOfAStranger() throws IOException {
+        certify("a");
+        Certificates certificates = Certificates.open(settings("a"));
+        long end = certificates.endMillis();
+
+        Authority.in(folder, "shop").certify("a", List.of("localhost"), Duration.ofMinutes(-1));
+        certificates.look(0);
+        assertThat(certificates.endMillis()).isEqualTo(end);
+
+        Authority.in(folder.resolve("other"), "shop").certify("a", List.of("localhost"), Duration.ofDays(9));
+        replace("a.pem", "other/a.pem");
+        replace("a-key.pem", "other/a-key.pem");
+        certificates.look(0);
+        assertThat(certificates.endMillis()).isEqualTo(end);
+
+        replace("authority.pem", "other/authority.pem");
+        certificates.look(0);
+        assertThat(certificates.endMillis()).isLessThan(end);
+    }
+
     private void replace(String file, String by) throws IOException {
         Files.copy(folder.resolve(by), folder.resolve(file), StandardCopyOption.REPLACE_EXISTING);
     }
