@@ -25,8 +25,8 @@ public final class DatabaseQuota {
     // Turns go by the generic cell rate algorithm (ITU-T I.371). This is its theoretical arrival time: when the next
     // command would come if all came evenly, as fast as allowed.
     private final AtomicLong theoreticalArrivalNanos;
-    // At all nodes, as far as this one knows.
-    private volatile long usedToday;
+    // At all nodes as this one last heard, and the commands that it has taken since.
+    private final AtomicLong usedToday = new AtomicLong();
     private final AtomicInteger connections = new AtomicInteger();
     private final LongAdder refusals = new LongAdder();
 
@@ -53,12 +53,12 @@ public final class DatabaseQuota {
 
     /** Notes how many commands the database's clients have sent today to all nodes. */
     void usedToday(long commands) {
-        usedToday = commands;
+        usedToday.set(commands);
     }
 
-    /** Refuses a command, because there were enough today. */
+    /** Counts a command among those of today; refuses it where there were enough. */
     void checkDay() {
-        long used = usedToday;
+        long used = limitsDays() ? usedToday.getAndUpdate(before -> before < dayMax ? before + 1 : before) : 0;
         if (used >= dayMax) {
             refused();
             throw new CommandException(RouterErrors.dayUsedUp(dayMax, used));

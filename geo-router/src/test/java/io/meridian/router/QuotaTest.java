@@ -168,6 +168,17 @@ final class QuotaTest {
                         RouterErrors.dayUsedUp(5, 5));
     }
 
+    @Test
+    void aBurstDoesNotGetBeyondTheDaysCommands() {
+        router = with(ofDay(5));
+
+        Client client = new Client(LoneNode.TOKEN).send(times(7, "INCR n"));
+
+        assertThat(client.replies)
+                .filteredOn(Reply.Failure.class::isInstance)
+                .containsExactly(RouterErrors.dayUsedUp(5, 5), RouterErrors.dayUsedUp(5, 5));
+    }
+
     /** While the home region takes no writes, reads go on, and nobody can be told of them. */
     @Test
     void whatIsToldLateCountsForTheDayOnWhichItWasUsed() {
@@ -177,6 +188,7 @@ final class QuotaTest {
         Client client = new Client(LoneNode.TOKEN).send(times(4, "GET n"));
         router.tend();
         replica.clockAhead(0);
+        router.tend();
         client.send(times(2, "GET n"));
         router.tend();
 
