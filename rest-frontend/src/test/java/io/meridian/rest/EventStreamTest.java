@@ -74,6 +74,18 @@ class EventStreamTest {
     }
 
     @Test
+    void whoHangsUpListensNoMore() throws IOException {
+        try (HttpPeer listener = rest.connect()) {
+            listener.ask("GET", "/subscribe/chat", "");
+            assertThat(listener.line()).isEqualTo("data: subscribe,chat,1");
+            assertThat(http.ask("GET", "/publish/chat/a", "").body()).isEqualTo("{\"result\":1}");
+        }
+        RestFixture.eventually(
+                "nobody listens",
+                () -> http.ask("GET", "/pubsub/channels", "").body().equals("{\"result\":[]}"));
+    }
+
+    @Test
     void aChannelWhoseNameIsTooLongIsRefused() {
         String longest = "c".repeat(LoneNode.KEY_BYTES_MAX);
         assertThat(http.ask("GET", "/subscribe/" + longest + "c", "").status()).isEqualTo(400);

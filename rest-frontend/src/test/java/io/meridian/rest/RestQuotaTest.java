@@ -39,6 +39,25 @@ class RestQuotaTest {
         }
     }
 
+    @Test
+    void beyondTheCommandsOfADayRequestsAreRefusedInUpstashsWords() {
+        Quota threeADay =
+                new Quota(Optional.empty(), Optional.of(3L), Optional.empty(), Optional.empty(), Optional.empty());
+        try (RestFixture rest = RestFixture.with(threeADay);
+                HttpPeer http = rest.connect()) {
+            String three = "[[\"INCR\",\"n\"],[\"INCR\",\"n\"],[\"GET\",\"n\"]]";
+            assertThat(http.post("/pipeline", three).body()).doesNotContain("error");
+
+            rest.node().router().tend();
+
+            for (Answer refused : List.of(http.ask("GET", "/incr/n", ""), http.post("/multi-exec", three))) {
+                assertThat(refused.status()).isEqualTo(400);
+                assertThat(refused.body())
+                        .isEqualTo("{\"error\":\"ERR max daily request limit exceeded. Limit: 3, Usage: 3\"}");
+            }
+        }
+    }
+
     /** The command behind it is answered at once, and so the one that waits is not the request's last. */
     @Test
     void whatWaitedAndHasTakenTooMuchIsToldAsApplied() {

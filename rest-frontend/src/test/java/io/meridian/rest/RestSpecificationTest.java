@@ -3,14 +3,14 @@ package io.meridian.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.rest.HttpPeer.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Locale;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -20,76 +20,103 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The statements of {@code specification.txt}, which says how they are written. */
+/** The statements in the folder {@code specification}, whose {@code README.txt} says how they are written. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestSpecificationTest {
+    private static final List<String> TABLES =
+            List.of("1-requests", "2-answers", "3-commands", "4-service", "5-clients", "6-pitfalls", "7-meridian");
+    private static final int STATEMENTS_MIN = 400;
     private static final Pattern COMMENT = Pattern.compile("(?m)^(#.*)?\n");
-    private static final Pattern REPETITION = Pattern.compile("\\{([0-9]+) times ([^}]+)}");
-    private static final Pattern EXCHANGE = Pattern.compile("\\G(?<method>[A-Z]+) (?<target>\\S+) ?(?<body>.*)\n"
-            + "(?<asked>(  [A-Za-z].*\n)*)"
-            + "  (?<status>[0-9]{3}) ?(?<answer>.*)\n"
-            + "(?<told>(  [A-Za-z].*\n)*)");
+    private static final Pattern STATEMENT = Pattern.compile("(?m)^- ");
+    private static final Pattern STEP = Pattern.compile("\n(?! )");
 
+    private final Path root = root();
+    private final List<Path> tests = tests(root);
     private final RestFixture rest = RestFixture.start();
+
+    RestSpecificationTest() throws IOException {}
 
     @AfterAll
     void stop() {
         rest.close();
     }
 
-    static Stream<Arguments> statements() throws IOException {
-        try (InputStream file =
-                Objects.requireNonNull(RestSpecificationTest.class.getResourceAsStream("specification.txt"))) {
-            // Each byte is a character, as HttpPeer has it.
-            String table = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-            return Arrays.stream(COMMENT.matcher(table).replaceAll("").split("(?m)^- "))
-                    .filter(statement -> !statement.isEmpty())
-                    .map(statement -> Arguments.of((Object[]) statement.split("\n", 2)));
+    static List<Arguments> statements() throws IOException {
+        List<Arguments> statements = new ArrayList<>();
+        for (String name : TABLES) {
+            try (InputStream file = Objects.requireNonNull(
+                    RestSpecificationTest.class.getResourceAsStream("specification/" + name + ".txt"))) {
+                // Each byte is a character, as HttpPeer has it.
+                String table = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+                STATEMENT
+                        .splitAsStream(COMMENT.matcher(table).replaceAll(""))
+                        .filter(statement -> !statement.isEmpty())
+                        .forEach(statement -> statements.add(Arguments.of((Object[]) statement.split("\n", 2))));
+            }
         }
+        assertThat(statements).hasSizeGreaterThan(STATEMENTS_MIN);
+        return statements;
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("statements")
-    void whatIsSpecifiedIsAnswered(String statement, String exchanges) {
-        try (HttpPeer http = rest.connect()) {
-            assertThat(http.ask("GET", "/flushall", "").status()).isEqualTo(200);
-            String all = REPETITION
-                    .matcher(exchanges)
-                    .replaceAll(
-                            found -> Matcher.quoteReplacement(found.group(2).repeat(Integer.parseInt(found.group(1)))));
-            Matcher exchange = EXCHANGE.matcher(all);
-            int end = 0;
-            while (exchange.find()) {
-                isAnswered(http, exchange);
-                end = exchange.end();
+    void whatIsSpecifiedHolds(String statement, String steps) throws IOException {
+        assertThat(steps).as(statement).isNotBlank();
+        try (Conversation conversation = new Conversation(rest)) {
+            for (String step : STEP.splitAsStream(steps).toList()) {
+                List<String> lines = step.lines().map(String::strip).toList();
+                String[] first = lines.getFirst().split(" ", 2);
+                assertThat(first).as(step).hasSize(2);
+                List<String> below = lines.subList(1, lines.size());
+                String all = (first[1] + " " + String.join(" ", below)).strip();
+                switch (first[0]) {
+                    case "TEST" -> isATest(all);
+                    case "DIFFERS" ->
+                        assertThat(root.resolve(all.split(": ", 2)[0])).isRegularFile();
+                    case "OUTSIDE", "LACKS" -> assertThat(all).as("the reason").endsWith(".");
+                    case "KNOWN" -> conversation.knows(List.of(all.split(" ")));
+                    case "UNKNOWN" -> conversation.knowsNone(List.of(all.split(" ")));
+                    case "EVENT" -> conversation.hears(all);
+                    case "SEND" -> conversation.sends(first[1], below);
+                    default -> conversation.asks(first[0], first[1], below);
+                }
             }
-            assertThat(all.substring(end)).as("what cannot be read").isEmpty();
         }
     }
 
-    private static void isAnswered(HttpPeer http, Matcher exchange) {
-        String[] headers = lines(exchange.group("asked"));
-        boolean hasToken = Arrays.stream(headers).anyMatch(header -> header.startsWith("Authorization: "));
-        String method = exchange.group("method");
-        String target = exchange.group("target");
-        String body = exchange.group("body");
-        Answer answer = hasToken
-                ? http.askWithoutToken(method, target, body, headers)
-                : http.ask(method, target, body, headers);
-
-        assertThat((answer.status() + " " + answer.body()).strip())
-                .as("%s %s %s", method, target, body)
-                .isEqualTo((exchange.group("status") + " " + exchange.group("answer")).strip());
-        for (String header : lines(exchange.group("told"))) {
-            String[] parts = header.split(": ", 2);
-            assertThat(answer.header(parts[0].toLowerCase(Locale.ROOT)))
-                    .as(parts[0])
-                    .isEqualTo(parts[1]);
+    /** By its source, because most of them are in modules that this one does not see. */
+    private void isATest(String name) throws IOException {
+        String[] parts = name.split("\\.", 2);
+        // A method of a test class that is neither private nor static.
+        String method = "\n    void " + parts[1] + "(";
+        boolean isThere = false;
+        for (Path test : tests) {
+            isThere |=
+                    test.endsWith(parts[0] + ".java") && Files.readString(test).contains(method);
         }
+        assertThat(isThere).as("there is a test %s", name).isTrue();
     }
 
-    private static String[] lines(String indented) {
-        return indented.lines().map(String::strip).toArray(String[]::new);
+    private static Path root() {
+        Path path = Path.of("").toAbsolutePath();
+        while (!Files.exists(path.resolve("bin/meridian"))) {
+            path = Objects.requireNonNull(path.getParent(), "not in a source tree");
+        }
+        return path;
+    }
+
+    private static List<Path> tests(Path root) throws IOException {
+        List<Path> tests = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(root)) {
+            for (Path sources : modules.map(module -> module.resolve("src/test/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> files = Files.walk(sources)) {
+                    files.forEach(tests::add);
+                }
+            }
+        }
+        return tests;
     }
 }

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.router.testing.LoneNode;
+import java.util.Collections;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Pipelines and transactions that are long, and what other clients see of them. */
+@Timeout(60)
+class SeveralCommandsTest {
+    private static final int COMMANDS_MAX = 10_000;
+
+    private final RestFixture rest =
+            new RestFixture(new RestLimits(1000, 1000, 1 << 20, 4096, COMMANDS_MAX, 10, 60_000, 60_000));
+    private final HttpPeer http = rest.connect();
+    private final HttpPeer other = rest.connect();
+
+    @AfterEach
+    void stop() {
+        http.close();
+        other.close();
+        rest.close();
+    }
+
+    @Test
+    void aPipelineMayHaveThousandsOfCommands() {
+        assertThat(http.post("/pipeline", increments(COMMANDS_MAX)).body())
+                .startsWith("[{\"result\":1},")
+                .endsWith(",{\"result\":10000}]");
+    }
+
+    @Test
+    void othersComeBetweenTheCommandsOfAPipeline() {
+        String body = "[[\"INCR\",\"n\"],[\"BLPOP\",\"q\",0],[\"INCR\",\"n\"]]";
+        http.send(HttpPeer.request("POST", "/pipeline", body, "Authorization: Bearer " + LoneNode.TOKEN));
+        RestFixture.eventually("it waits", () -> rest.calls("BLPOP") == 1);
+
+        assertThat(other.ask("GET", "/incr/n", "").body()).isEqualTo("{\"result\":2}");
+        other.ask("GET", "/rpush/q/a", "");
+
+        assertThat(http.read().body()).isEqualTo("[{\"result\":1},{\"result\":[\"q\",\"a\"]},{\"result\":3}]");
+    }
+
+    @Test
+    void nobodySeesAPartOfATransaction() {
+        other.ask("GET", "/set/n/1000", "");
+        var writer = RestFixture.beside(() -> {
+            for (int i = 0; i < 10; i++) {
+                assertThat(http.post("/multi-exec", increments(1000)).status()).isEqualTo(200);
+            }
+        });
+
+        while (!writer.isDone()) {
+            assertThat(other.ask("GET", "/get/n", "").body()).endsWith("000\"}");
+        }
+
+        RestFixture.ended(writer);
+        assertThat(other.ask("GET", "/get/n", "").body()).isEqualTo("{\"result\":\"11000\"}");
+    }
+
+    private static String increments(int count) {
+        return "[" + String.join(",", Collections.nCopies(count, "[\"INCR\",\"n\"]")) + "]";
+    }
+}
