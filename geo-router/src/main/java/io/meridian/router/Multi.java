@@ -45,15 +45,15 @@ final class Multi {
     private boolean addsNothing = true;
     private int bytes;
     private Transaction.@Nullable Repeatable repeatable;
-    private boolean alone;
+    private boolean implied;
 
     /** A queued command; the number is the database selected when it was queued, the refusal its parser's. */
     private record Queued(Command command, Args args, int number, Reply.@Nullable Failure refusal) {}
 
     /** Has the group apply the transaction once, however often it is sent again. */
-    void repeatable(Transaction.Repeatable as, boolean isOneCommand) {
+    void repeatable(Transaction.Repeatable as, boolean isImplied) {
         repeatable = as;
-        alone = isOneCommand;
+        implied = isImplied;
     }
 
     boolean isRepeatable() {
@@ -68,8 +68,8 @@ final class Multi {
         repeatable = new Transaction.Repeatable(key, as.content(), as.memoryBytesMax());
     }
 
-    boolean isAlone() {
-        return alone;
+    boolean isImplied() {
+        return implied;
     }
 
     /** Notes that a command could not be queued: EXEC will discard all. */

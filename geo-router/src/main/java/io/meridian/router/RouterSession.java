@@ -457,17 +457,17 @@ public final class RouterSession implements Session {
      *
      * @param key the client's word for the request, among all of its user's
      * @param content a hash of what it asks for: another request with the same key is refused
-     * @param isAlone whether its client has sent no transaction, but one command, and so needs no right to EXEC
+     * @param isImplied whether its client has sent no transaction, only commands, and so needs no right to EXEC
      */
-    public void beginRepeatable(Bytes key, long content, boolean isAlone) {
+    public void beginRepeatable(Bytes key, long content, boolean isImplied) {
         var _ = transactions.begin();
         long memoryBytesMax = home().replica().memoryBytesMax(databaseId());
-        transactions.repeatable(new Transaction.Repeatable(key, content, memoryBytesMax), isAlone);
+        transactions.repeatable(new Transaction.Repeatable(key, content, memoryBytesMax), isImplied);
     }
 
-    /** Whether a command is the EXEC that a frontend has put behind a command that its client sent alone. */
-    boolean endsCommandAlone(Command command) {
-        return command.spec().has(Flag.ENDS_TRANSACTION) && transactions.isCommandAlone();
+    /** Whether a command is the EXEC that a frontend has put behind commands that were sent as no transaction. */
+    boolean isImpliedExec(Command command) {
+        return command.spec().has(Flag.ENDS_TRANSACTION) && transactions.isImplied();
     }
 
     @Override

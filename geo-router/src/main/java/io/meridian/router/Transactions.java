@@ -134,9 +134,9 @@ final class Transactions implements Session.Transacting {
         return hasWrites() || memory() <= RequestRoom.SHORT_BYTES_MAX || reads.haveRoom(login.home());
     }
 
-    /** Whether the open transaction is one command that came alone. */
-    boolean isCommandAlone() {
-        return multi != null && multi.isAlone();
+    /** Whether the open transaction was begun by a frontend, and not asked for by its client. */
+    boolean isImplied() {
+        return multi != null && multi.isImplied();
     }
 
     int watchCount() {
@@ -185,10 +185,10 @@ final class Transactions implements Session.Transacting {
     /**
      * Makes the open transaction one that its client may send again.
      *
-     * @param isAlone whether it is one command that came alone
+     * @param isImplied see {@link #isImplied}
      */
-    void repeatable(Transaction.Repeatable as, boolean isAlone) {
-        java.util.Objects.requireNonNull(multi).repeatable(as, isAlone);
+    void repeatable(Transaction.Repeatable as, boolean isImplied) {
+        java.util.Objects.requireNonNull(multi).repeatable(as, isImplied);
     }
 
     @Override

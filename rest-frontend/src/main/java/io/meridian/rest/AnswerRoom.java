@@ -9,20 +9,22 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The room that one request's answer has for replies: for each of them, for all together, and beside those to the
- * connection's other requests.
+ * other requests of the connection and of the node.
  *
  * <p>A reply that is too large is replaced by an error. A write has been applied by then, and its error says so; but it
  * never loses its reply because of other requests.
  */
 final class AnswerRoom {
     private final RestLimits limits;
+    private final UntakenAnswers untaken;
     private final RestWire wire;
     private final RouterSession session;
     private long bytes;
     private boolean isFull;
 
-    AnswerRoom(RestLimits limits, RestWire wire, RouterSession session) {
-        this.limits = limits;
+    AnswerRoom(RestServer server, RestWire wire, RouterSession session) {
+        this.limits = server.limits();
+        this.untaken = server.untaken();
         this.wire = wire;
         this.session = session;
     }
@@ -56,6 +58,9 @@ final class AnswerRoom {
         if (!wire.hasRoomBeside(size) && !isWrite.getAsBoolean()) {
             isFull = true;
             return RestErrors.otherRepliesTooLarge(limits.bodyBytesMax());
+        }
+        if (!untaken.hasRoom(bytes + size) && !isWrite.getAsBoolean()) {
+            return RestErrors.TOO_MUCH_UNTAKEN;
         }
         wire.keepsReply(size);
         bytes += size;

@@ -12,18 +12,13 @@ import java.util.Optional;
 /**
  * The commands that a request asks for, and how it wants them answered.
  *
- * @param isAlone whether the transaction is one command that came alone, and is answered so
+ * @param sent the form that the client chose; an idempotency key makes a transaction of any
  * @param commands as the client sent them
  * @param key by which the transaction may be sent again, and is applied once
  * @param feed of the form {@link Form#EVENTS} only
  */
 record AskedCommands(
-        Form form,
-        boolean isAlone,
-        RestFormat format,
-        List<Args> commands,
-        Optional<Bytes> key,
-        Optional<EventFeed> feed) {
+        Form form, Form sent, RestFormat format, List<Args> commands, Optional<Bytes> key, Optional<EventFeed> feed) {
     /** How the replies are put into the answer. */
     enum Form {
         SINGLE,
@@ -34,7 +29,17 @@ record AskedCommands(
     }
 
     private AskedCommands(Form form, RestFormat format, List<Args> commands) {
-        this(form, false, format, commands, Optional.empty(), Optional.empty());
+        this(form, form, format, commands, Optional.empty(), Optional.empty());
+    }
+
+    /** Whether it is one command that came alone, and is answered so. */
+    boolean isAlone() {
+        return sent == Form.SINGLE;
+    }
+
+    /** Whether it runs as a transaction that the client did not ask for. */
+    boolean isImplied() {
+        return form != sent;
     }
 
     /** What is known of a request before its commands are read: in which format it is refused. */
@@ -59,7 +64,7 @@ record AskedCommands(
         Optional<EventFeed> feed = EventFeed.of(request, connection, session);
         if (feed.isPresent()) {
             List<Args> first = List.of(feed.get().command());
-            return new AskedCommands(Form.EVENTS, false, format, first, Optional.empty(), feed);
+            return new AskedCommands(Form.EVENTS, Form.EVENTS, format, first, Optional.empty(), feed);
         }
         if (path.equals("/") || path.isEmpty()) {
             List<Args> read = reader.commandOrText(body);
@@ -82,7 +87,7 @@ record AskedCommands(
         if (commands.stream().anyMatch(server::waits)) {
             throw RestException.badRequest(RestErrors.WAITS);
         }
-        return new AskedCommands(Form.TRANSACTION, form == Form.SINGLE, format, commands, given, feed);
+        return new AskedCommands(Form.TRANSACTION, form, format, commands, given, feed);
     }
 
     /** A copy that no longer refers to the body: each command is replaced by the name of the last one. */

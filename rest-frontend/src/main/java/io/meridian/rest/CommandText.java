@@ -26,6 +26,8 @@ final class CommandText {
     private static final int NUMBER_DIGITS_MAX = 7;
     /** The most bytes that are read to find where scripts end, beside reading the whole text a few times. */
     private static final int SEARCHED_BYTES_MAX = 1 << 20;
+    /** The text behind a script is only copied, or scanned: so many of its bytes count as one that is compiled. */
+    private static final int COPIED_PER_COMPILED = 16;
 
     private final byte[] text;
     private final CommandTable table;
@@ -210,7 +212,7 @@ final class CommandText {
             if (searched > SEARCHED_BYTES_MAX + 4L * text.length) {
                 throw refused("put the script in quotes: its end is hard to find", start);
             }
-            searched += text.length;
+            searched += end - start;
             if (UnquotedScript.isScript(Bytes.of(text, start, end - start))) {
                 int lengthBefore = length;
                 int countBefore = count;
@@ -218,6 +220,7 @@ final class CommandText {
                     return readBehindScript(command, start, end, number);
                 } catch (RestException wrong) {
                     // The script may still end earlier.
+                    searched += text.length - number;
                     reason = reason == null ? wrong : reason;
                     length = lengthBefore;
                     count = countBefore;
@@ -228,9 +231,10 @@ final class CommandText {
     }
 
     private int scriptBytesMax() throws RestException {
-        searched += text.length;
         try {
-            return UnquotedScript.bytesMaxIn(Bytes.of(text, at, text.length - at));
+            int bytes = UnquotedScript.bytesMaxIn(Bytes.of(text, at, text.length - at));
+            searched += bytes + (text.length - at) / COPIED_PER_COMPILED;
+            return bytes;
         } catch (CommandException refused) {
             throw RestException.badRequest(refused.reply().line());
         }

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  * (Last-Event-ID), and goes on behind it, at whichever node.
  *
  * <p>They are read by XREAD with BLOCK, from this node's replica, and no more of them before the client has taken those
- * that were read: one that is slow is late, and misses nothing.
+ * that were read: one that is slow is late, and misses nothing. Each client has its own copy of an entry, so while much
+ * waits for all of them a long one is not sent, and is read again when there is room.
  */
 final class EntryEvents implements EventFeed {
     /** How many bytes of entries are read at a time: the entry that reaches this is the last one. */
@@ -88,7 +89,7 @@ final class EntryEvents implements EventFeed {
             behind = entries.isEmpty() ? START : id(entries.getLast());
             entries = List.of();
         }
-        send(entries, to);
+        send(fitting(entries, to), to);
     }
 
     @Override
@@ -116,8 +117,26 @@ final class EntryEvents implements EventFeed {
             to.end(failure.line());
         } else {
             isOneAtATime = false;
-            send(entries(reply), to);
+            List<Reply> read = entries(reply);
+            List<Reply> entries = fitting(read, to);
+            if (entries.isEmpty() && !read.isEmpty()) {
+                to.awaitRoom();
+            } else {
+                send(entries, to);
+            }
         }
+    }
+
+    /** The first entries, as many as there is room for. */
+    private static List<Reply> fitting(List<Reply> entries, EventStream to) {
+        long room = to.roomBytes();
+        for (int i = 0; i < entries.size(); i++) {
+            room -= ReplySize.onWire(entries.get(i), room);
+            if (room < 0) {
+                return entries.subList(0, i);
+            }
+        }
+        return entries;
     }
 
     private static List<Reply> entries(Reply reply) {

@@ -176,6 +176,18 @@ final class EventStream {
         }
     }
 
+    /** How many bytes of events may be made now that no other client shares; one piece where much waits already. */
+    long roomBytes() {
+        return all.isCrowded() ? PIECE_BYTES : Long.MAX_VALUE;
+    }
+
+    /** Has the feed go on once there is more {@link #roomBytes room}. */
+    void awaitRoom() {
+        if (!isOver) {
+            all.awaitRoom(this);
+        }
+    }
+
     /** Runs the action when this turn of the loop ends, unless the stream is over by then. */
     void atTurnEnd(Runnable action) {
         all.atTurnEnd(() -> {

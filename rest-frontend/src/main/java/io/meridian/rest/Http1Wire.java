@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.TimeUnit;
 
@@ -23,8 +24,13 @@ enum Http1Wire implements RestWire {
     }
 
     @Override
-    public void answer(ChannelHandlerContext ctx, RestAnswer answer, RestRequest request, boolean keepAlive) {
-        var _ = ctx.write(RestResponses.written(ctx.alloc(), answer, request, keepAlive), ctx.voidPromise());
+    public void answer(
+            ChannelHandlerContext ctx,
+            RestAnswer answer,
+            RestRequest request,
+            boolean keepAlive,
+            ChannelPromise taken) {
+        var _ = ctx.write(RestResponses.written(ctx.alloc(), answer, request, keepAlive), taken);
     }
 
     /** Opens an answer that ends with its connection. */

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -49,7 +50,12 @@ final class Http2Wire implements RestWire {
     }
 
     @Override
-    public void answer(ChannelHandlerContext ctx, RestAnswer answer, RestRequest request, boolean keepAlive) {
+    public void answer(
+            ChannelHandlerContext ctx,
+            RestAnswer answer,
+            RestRequest request,
+            boolean keepAlive,
+            ChannelPromise taken) {
         RestResponses.Content content = RestResponses.Content.of(answer, request);
         Http2Headers headers =
                 new DefaultHttp2Headers(false).status(answer.status().codeAsText());
@@ -64,7 +70,10 @@ final class Http2Wire implements RestWire {
         releaseReplies();
         ChannelFuture head = ctx.write(new DefaultHttp2HeadersFrame(headers, isBare));
         ChannelFuture end = isBare ? head : ctx.write(new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(body), true));
-        last = end.addListener(written -> streams.waitsNoMore(size, written.isSuccess()));
+        last = end.addListener(written -> {
+            var _ = taken.trySuccess();
+            streams.waitsNoMore(size, written.isSuccess());
+        });
     }
 
     @Override

@@ -35,6 +35,9 @@ final class OpenEventStreams {
     private final ScheduledExecutorService loop;
     // The stream that has been silent for longest comes first.
     private final LinkedHashSet<EventStream> open = new LinkedHashSet<>();
+    // The streams whose next event is too long to be made while so much waits; the first has waited longest.
+    private final LinkedHashSet<EventStream> awaitingRoom = new LinkedHashSet<>();
+    private boolean isWaking;
     private long waitingBytes;
     private long seconds;
     private boolean isTicking;
@@ -59,15 +62,44 @@ final class OpenEventStreams {
     /** Notes that so many bytes more wait for clients to take them. */
     void waits(long more) {
         waitingBytes += more;
+        wakeLater();
+    }
+
+    /** Whether so much waits for all clients that each may have only a little. */
+    boolean isCrowded() {
+        return waitingBytes >= ALL_WAITING_BYTES_MAX;
+    }
+
+    /** Has a stream go on once this loop is no longer {@link #isCrowded crowded}. */
+    void awaitRoom(EventStream stream) {
+        awaitingRoom.add(stream);
+        wakeLater();
+    }
+
+    private void wakeLater() {
+        if (!isWaking && !awaitingRoom.isEmpty() && !isCrowded()) {
+            isWaking = true;
+            atTurnEnd(this::wake);
+        }
+    }
+
+    /** One in each turn: the first few take all the room, and the others would read their entries in vain. */
+    private void wake() {
+        isWaking = false;
+        if (!awaitingRoom.isEmpty() && !isCrowded()) {
+            awaitingRoom.removeFirst().goOn();
+            wakeLater();
+        }
     }
 
     /** How many bytes may wait for one client now: one connection of HTTP/2 has many streams. */
     long waitingBytesMax() {
-        return waitingBytes < ALL_WAITING_BYTES_MAX ? WAITING_BYTES_MAX : LITTLE_BYTES;
+        return isCrowded() ? LITTLE_BYTES : WAITING_BYTES_MAX;
     }
 
     void forget(EventStream stream) {
         open.remove(stream);
+        awaitingRoom.remove(stream);
     }
 
     void atTurnEnd(Runnable action) {

@@ -23,6 +23,7 @@ final class RequestReader {
     static final String TOKEN_PARAMETER = "_token=";
     private static final Pattern SOURCE = Pattern.compile("\\[Source: [^;\\]]*; ");
     private static final String SPACE_OF_JSON = " \t\r\n";
+    private static final byte[] MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     private static final byte[] TOKEN_NAME = "_token".getBytes(StandardCharsets.US_ASCII);
 
     private final RestLimits limits;
@@ -140,7 +141,14 @@ final class RequestReader {
 
     /** Reads a body that nothing but its content tells of: a command as a JSON array, or commands as text. */
     List<Args> commandOrText(byte[] body) throws RestException {
-        return isJson(body) ? List.of(command(body)) : CommandText.read(body, table, limits.commandsMax());
+        byte[] text = withoutMark(body);
+        return isJson(text) ? List.of(command(body)) : CommandText.read(text, table, limits.commandsMax());
+    }
+
+    /** Some editors begin a file with the byte order mark of UTF-8. */
+    private static byte[] withoutMark(byte[] body) {
+        boolean hasMark = body.length > MARK.length && Arrays.equals(body, 0, MARK.length, MARK, 0, MARK.length);
+        return hasMark ? Arrays.copyOfRange(body, MARK.length, body.length) : body;
     }
 
     /** Whether a body is JSON, or would be if it were well formed. */

@@ -11,6 +11,7 @@ import io.meridian.router.RouterSession;
 import io.meridian.router.Traffic;
 import io.meridian.router.tls.ClientPort;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpMethod;
@@ -165,10 +166,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         } finally {
             advancing = false;
         }
-        if (paused && !isFull() && context != null) {
-            paused = false;
-            room.read(true);
-        }
+        readOnIfPaused();
         if (!isAnswering() && waiting.isEmpty() && !assembly.hasRefused()) {
             deadlines.answered();
         }
@@ -205,6 +203,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         if (open == null) {
             return;
         }
+        forgetWaiting();
         RouterSession listening = Objects.requireNonNull(session);
         listening.listens(feed.command());
         Promises promises = listening.promises();
@@ -230,6 +229,22 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         feed.begin(reply, stream);
         if (server.isStopped()) {
             all.end(stream);
+        }
+    }
+
+    /** Nothing is answered behind events, so what has come behind them, and what comes, must take no room. */
+    private void forgetWaiting() {
+        waiting.forEach(assembly::release);
+        waiting.clear();
+        waitingBytes = 0;
+        assembly.ignoreRest();
+        readOnIfPaused();
+    }
+
+    private void readOnIfPaused() {
+        if (paused && !isFull() && context != null) {
+            paused = false;
+            room.read(true);
         }
     }
 
@@ -271,9 +286,11 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         if (!keepAlive) {
             closing = true;
         }
+        ChannelPromise taken = server.untaken().count(answer.body().bytes().length(), open);
         try {
-            wire.answer(open, answer, request, keepAlive);
+            wire.answer(open, answer, request, keepAlive, taken);
         } catch (RuntimeException | OutOfMemoryError failed) {
+            var _ = taken.trySuccess();
             failed(failed);
             return;
         }

@@ -17,6 +17,8 @@ final class RestErrors {
     static final String NOT_AN_ARRAY = "ERR failed to parse command: expected a JSON array or command text";
     static final Reply.Failure TOO_MANY_CONNECTIONS = new Reply.Failure("ERR max concurrent connections exceeded");
     static final String NEEDS_TLS = "ERR this port speaks TLS only: use https://";
+    static final Reply.Failure TOO_MUCH_UNTAKEN =
+            FailureKind.BUSY.failure("too many long answers wait for this node's clients to take them");
     static final String INVALID_IDEMPOTENCY_KEY =
             "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
     static final String WAITS =

@@ -52,7 +52,7 @@ final class RestExchange {
         this.connection = connection;
         this.request = request;
         this.session = session;
-        this.room = new AnswerRoom(connection.server().limits(), connection.wire(), session);
+        this.room = new AnswerRoom(connection.server(), connection.wire(), session);
     }
 
     void start() {
@@ -272,7 +272,7 @@ final class RestExchange {
             case Reply.Array array
             when asked.isAlone() -> single(open.entries(array.items(), room).getFirst());
             case Reply.Array array -> many(open.entries(array.items(), room));
-            case Reply.Failure failure -> fail(failure);
+            case Reply.Failure failure -> fail(open.told(failure));
             default ->
                 finish(RestAnswer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "ERR unexpected reply to EXEC"));
         }

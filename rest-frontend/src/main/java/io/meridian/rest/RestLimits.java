@@ -15,6 +15,7 @@ import java.util.function.IntSupplier;
  * @param connectionsMax open connections of all clients, asked with each new one
  * @param headerMillisMax how long a request's header may take to arrive
  * @param idleMillisMax how long a connection may stay without a request
+ * @param untakenBytesMax bytes of long answers that all clients have not taken; beyond, reads of more are refused
  */
 public record RestLimits(
         int requestBytesMax,
@@ -24,8 +25,9 @@ public record RestLimits(
         int commandsMax,
         IntSupplier connectionsMax,
         long headerMillisMax,
-        long idleMillisMax) {
-    /** Limits with a fixed number of connections. */
+        long idleMillisMax,
+        long untakenBytesMax) {
+    /** Limits with a fixed number of connections, and none on the answers of all together. */
     public RestLimits(
             int requestBytesMax,
             int replyBytesMax,
@@ -43,7 +45,8 @@ public record RestLimits(
                 commandsMax,
                 () -> connectionsMax,
                 headerMillisMax,
-                idleMillisMax);
+                idleMillisMax,
+                Long.MAX_VALUE);
     }
 
     /** Words of all a request's commands: each takes memory, also an empty one (the same as RESP's for a command). */

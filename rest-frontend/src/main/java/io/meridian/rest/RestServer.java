@@ -42,6 +42,7 @@ public final class RestServer implements AutoCloseable {
 
     private final Router router;
     private final RestLimits limits;
+    private final UntakenAnswers untaken;
     private final RequestReader reader;
     private final Health health;
     private final RespBytes resp;
@@ -112,6 +113,7 @@ public final class RestServer implements AutoCloseable {
             throws BindException {
         this.router = router;
         this.limits = limits;
+        this.untaken = new UntakenAnswers(limits.untakenBytesMax());
         this.nanoTime = nanoTime;
         this.reader = new RequestReader(limits, router.commands());
         this.health = health;
@@ -206,6 +208,10 @@ public final class RestServer implements AutoCloseable {
 
     OpenEventStreams eventStreams(EventExecutor loop) {
         return eventStreams.computeIfAbsent(loop, _ -> new OpenEventStreams(router.lane(loop), loop));
+    }
+
+    UntakenAnswers untaken() {
+        return untaken;
     }
 
     HandedTokens handedTokens() {

@@ -2,6 +2,7 @@
 package io.meridian.rest;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.router.RouterSession;
 import java.util.ArrayList;
@@ -12,6 +13,9 @@ import java.util.Optional;
 final class RestTransaction {
     /** The commands of the second round. */
     static final List<Args> EXEC = List.of(Args.of("EXEC"));
+
+    private static final String ABORTED_WITHOUT_MEMORY =
+            Errors.execAborted(Errors.OUT_OF_MEMORY.line()).line();
 
     private final AskedCommands asked;
     private final RestServer server;
@@ -34,7 +38,7 @@ final class RestTransaction {
         }
         if (asked.key().isPresent()) {
             long content = IdempotencyKey.contentOf(asked.commands());
-            session.beginRepeatable(asked.key().get(), content, asked.isAlone());
+            session.beginRepeatable(asked.key().get(), content, asked.isImplied());
         } else {
             session.transactions().begin();
         }
@@ -63,6 +67,11 @@ final class RestTransaction {
         if (isQueued) {
             session.transactions().discard();
         }
+    }
+
+    /** A failure of EXEC as the client is told it: one that sent no transaction hears only the reason. */
+    Reply.Failure told(Reply.Failure ofExec) {
+        return asked.isImplied() && ofExec.line().equals(ABORTED_WITHOUT_MEMORY) ? Errors.OUT_OF_MEMORY : ofExec;
     }
 
     /** The parts of EXEC's reply as the answer has them, each within its own bound. */

@@ -6,14 +6,20 @@ import io.meridian.router.RouterSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 
 /** Sends answers: as HTTP/1.1 on a connection, or as frames of one HTTP/2 stream. */
 interface RestWire {
     /** Asks the client for the body that it announced. */
     void carryOn(ChannelHandlerContext ctx);
 
-    /** Writes a whole answer, without flushing it. */
-    void answer(ChannelHandlerContext ctx, RestAnswer answer, RestRequest request, boolean keepAlive);
+    /**
+     * Writes a whole answer, without flushing it.
+     *
+     * @param taken completed once the answer takes no more memory
+     */
+    void answer(
+            ChannelHandlerContext ctx, RestAnswer answer, RestRequest request, boolean keepAlive, ChannelPromise taken);
 
     /** Writes the head of an answer whose end nobody knows; {@link #more} sends its body. */
     void open(ChannelHandlerContext ctx, RestAnswer head, RestRequest request);

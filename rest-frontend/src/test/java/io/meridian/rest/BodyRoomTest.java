@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.command.Clients;
 import io.meridian.router.testing.LoneNode;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,24 @@ class BodyRoomTest {
             assertThat(next.read().status()).isEqualTo(200);
             RestFixture.ended(sender);
             assertThat(heldBytes()).isZero();
+        }
+    }
+
+    /** They are never answered, and who listens may stay for ever. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void requestsBehindEventsTakeNoRoom(boolean isWhole) throws IOException {
+        String listening = HttpPeer.request("GET", "/subscribe/chat", "", "Authorization: Bearer " + LoneNode.TOKEN);
+        try (HttpPeer listener = rest.connect();
+                HttpPeer other = rest.connect()) {
+            listener.send(listening + (isWhole ? REQUEST : REQUEST.substring(0, PART)));
+            assertThat(listener.read().status()).isEqualTo(200);
+            assertThat(listener.line()).isEqualTo("data: subscribe,chat,1");
+            pings(other);
+
+            assertThat(heldBytes()).isZero();
+            other.ask("GET", "/publish/chat/a", "");
+            assertThat(List.of(listener.line(), listener.line())).endsWith("data: message,chat,a");
         }
     }
 

@@ -96,6 +96,13 @@ class CommandTextTest {
                 .hasMessage("ERR too many commands in a pipeline. Limit: 50");
     }
 
+    @Test
+    void manyScriptsWithoutQuotesAreRead() throws RestException {
+        byte[] text = "EVAL return redis.call('incr',KEYS[1]) 1 k\n".repeat(500).getBytes(StandardCharsets.UTF_8);
+
+        assertThat(CommandText.read(text, AllCommands.TABLE, 500)).hasSize(500);
+    }
+
     /** What looks like many ends of a script is not tried for ever. */
     @Test
     void theSearchForAScriptsEndIsBounded() {

@@ -100,6 +100,10 @@ class IdempotencyTest {
         for (int i = 0; i < 2; i++) {
             is(http.askWithoutToken("GET", "/incr/a", "", bearer, "Idempotency-Key: k"), 200, "{\"result\":1}");
         }
+        is(
+                http.askWithoutToken("POST", "/pipeline", "[[\"INCR\",\"ab\"]]", bearer, "Idempotency-Key: p"),
+                200,
+                "[{\"result\":1}]");
         // Another user's requests are others, whatever they are called.
         is(http.ask("GET", "/incr/a", "", "Idempotency-Key: k"), 200, "{\"result\":2}");
         assertThat(http.askWithoutToken("GET", "/incr/b", "", bearer, "Idempotency-Key: l")

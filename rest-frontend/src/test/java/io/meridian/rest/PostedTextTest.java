@@ -25,6 +25,7 @@ class PostedTextTest {
         String type = "Content-Type: application/x-www-form-urlencoded";
         is(http.ask("POST", "/", "SET user:42 {\"name\": \"Ada\"} EX 300", type), 200, "{\"result\":\"OK\"}");
         is(http.ask("POST", "/", "GET user:42"), 200, "{\"result\":\"{\\\"name\\\": \\\"Ada\\\"}\"}");
+        is(http.ask("POST", "/", "\u00ef\u00bb\u00bfECHO marked"), 200, "{\"result\":\"marked\"}");
         is(http.ask("POST", "/", "NOSUCH"), 400, http.ask("GET", "/NOSUCH", "").body());
         is(
                 http.ask("POST", "/", "SET n 1\nINCR n\nLPUSH n x", "Upstash-Response-Format: resp2"),

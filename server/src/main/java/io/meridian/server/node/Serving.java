@@ -71,6 +71,9 @@ import org.slf4j.LoggerFactory;
 /** The parts of a node that serve: its replicas, the router over them, the frontends, and the way to other nodes. */
 public final class Serving implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Serving.class);
+    /** Answers that clients of HTTP have not taken may be as large as this part of the heap. */
+    private static final int UNTAKEN_HEAP_DIVISOR = 8;
+
     /** A client that has too many replies unread is disconnected when it takes none of them for this long. */
     private static final long UNREAD_MILLIS_MAX = 10_000;
     /** The pause between two looks for clients that have not used their turn. */
@@ -416,7 +419,8 @@ public final class Serving implements AutoCloseable {
                 config.limits().pipelineCommands(),
                 limits::connections,
                 config.timeouts().httpHeader().toMillis(),
-                config.timeouts().idleHttp().toMillis());
+                config.timeouts().idleHttp().toMillis(),
+                Runtime.getRuntime().maxMemory() / UNTAKEN_HEAP_DIVISOR);
     }
 
     private static InetSocketAddress address(HostPort address) {

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the long answers that all clients of a node have not taken yet. Each is a copy of its own, so many clients
+ * that ask for one large value and do not read would use up the memory. Safe for any thread.
+ */
+final class UntakenAnswers {
+    /** Shorter answers are not counted, and never refused: a socket takes them. */
+    private static final int SHORT_BYTES_MAX = 64 * 1024;
+
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+
+    UntakenAnswers(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Whether an answer of so many bytes may be made. */
+    boolean hasRoom(long answerBytes) {
+        return answerBytes <= SHORT_BYTES_MAX || bytes.get() < bytesMax;
+    }
+
+    /** Counts an answer until the promise is completed, whether it was taken or its client has left. */
+    ChannelPromise count(long answerBytes, ChannelHandlerContext ctx) {
+        if (answerBytes <= SHORT_BYTES_MAX) {
+            return ctx.voidPromise();
+        }
+        bytes.addAndGet(answerBytes);
+        return ctx.newPromise().addListener(_ -> bytes.addAndGet(-answerBytes));
+    }
+}
