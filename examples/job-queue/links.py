@@ -16,7 +16,10 @@ PATIENCE_MS = int(os.environ.get("PATIENCE_MS", 30_000))
 CHECK_SECONDS = 10
 
 client = redis.Redis.from_url(
-    os.environ.get("REDIS_URL", "redis://default:demo-token@127.0.0.1:6379"), decode_responses=True
+    os.environ.get("REDIS_URL", "redis://default:demo-token@127.0.0.1:6379"),
+    decode_responses=True,
+    # Longer than a worker waits for a job.
+    socket_timeout=PATIENCE_MS / 1000 + 30,
 )
 
 
