@@ -65,6 +65,18 @@ class KeyEventsTest {
         assertThat(silent).isEqualTo(expected);
     }
 
+    /** As Redis 8.8 does. */
+    @ParameterizedTest
+    @CsvSource({"MSETEX 1 k v EX 100", "INCREX k EX 100"})
+    void aNewerWriteTellsOfTheEndThatItSets(String line) {
+        RedisCli redis = new RedisCli();
+        redis.listen();
+
+        redis.run(line);
+
+        assertThat(redis.heard(KINDS)).contains("__keyevent@0__:expire k");
+    }
+
     /** As RedisJSON's commands.rs has it, which a plain Redis cannot be asked. */
     @ParameterizedTest
     @CsvSource(

@@ -119,7 +119,11 @@ final class BoundedIncrement {
             keys.looksAt(LongDouble.looks(outcome.text.length())
                     + (options.fraction == null ? 0 : options.fraction.looks()));
             if (outcome.isApplied) {
-                keys.put(key, new StringValue(outcome.text), options.endOf(keys, key, end));
+                long kept = options.endOf(keys, key, end);
+                keys.put(key, new StringValue(outcome.text), kept);
+                if (kept == end) {
+                    StringCommands.tellsEnd(keys, key, end);
+                }
             }
             return outcome.reply;
         };

@@ -164,7 +164,7 @@ public final class StringCommands {
     }
 
     /** Tells of a second event where a key was set with an end, as Redis does. */
-    private static void tellsEnd(Keyspace keys, Bytes key, long end) {
+    static void tellsEnd(Keyspace keys, Bytes key, long end) {
         if (end != NEVER && end > keys.nowMillis()) {
             keys.happened(key, KeyEvent.EXPIRE);
         }
@@ -341,6 +341,7 @@ public final class StringCommands {
             for (int i = 0; i < pairs.size(); i += 2) {
                 Bytes key = pairs.get(i);
                 keys.put(key, new StringValue(pairs.get(i + 1)), options.keepsExpiry() ? expiryOf(keys, key) : end);
+                tellsEnd(keys, key, end);
             }
             return Reply.ONE;
         };
