@@ -56,7 +56,8 @@ final class EntryBuilder {
             // Shared by all entries in flight: a short command in each of them can copy all the data there is.
             writer.add(new Section.Room(isFull ? 0 : left / entriesInFlightMax));
         }
-        if (room.isOverdrawn(left)) {
+        // Where keys may give way, each database is told for itself.
+        if (room.isCommon() && room.isOverdrawn(left)) {
             writer.add(new Section.Overdrawn(Section.Overdrawn.ALL));
         }
         List<Section> ofDatabases = evictions.sectionsFor(proposal);

@@ -143,7 +143,7 @@ final class Evictions {
             long mayStay = Math.max(0, left - bytes) + (canEvict ? slack : 0);
             sections.add(
                     new Section.DatabaseRoom(database, isFull ? 0 : Math.max(1, most / entriesInFlightMax), mayStay));
-            if (isFull && room.isOverdrawn(database, used)) {
+            if (isFull && (room.isOverdrawn(database, used) || room.isOverdrawn(room.left()))) {
                 sections.add(new Section.Overdrawn(database));
             }
         }

@@ -134,6 +134,16 @@ final class EvictionsTest {
                 .isEqualTo(isTaken ? Reply.OK : Errors.OUT_OF_MEMORY);
     }
 
+    @Test
+    void whereKeysGiveWayALimitThatWasLoweredFarRefusesNothing() {
+        apply(1, new Section.Genesis(1, 1));
+        apply(2, new Section.Room(Long.MAX_VALUE), "SET k " + "x".repeat(90_000));
+        room.rules(MemoryRules.of(50_000).withPolicy(EvictionPolicy.ALLKEYS_LRU));
+        Proposal writes = new Proposal(batcher, List.of());
+
+        assertThat(apply(3, build(writes, "SET small v"), writes)).isEqualTo(Reply.OK);
+    }
+
     /** Else the leader would make one entry after another for as long as the key is written to. */
     @Test
     void whereNoKeyWentTheNextTickTriesAgain() {

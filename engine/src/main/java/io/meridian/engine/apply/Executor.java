@@ -43,11 +43,16 @@ final class Executor {
     Reply write(int database, int number, Args line, Moment at, boolean isFull) {
         if (commands.requireAgain(line) instanceof Command.Write write) {
             keys.effects().event(write.spec().event());
-            return (isFull && write.spec().has(Flag.DENYOOM)) || addsToOverdrawn(write.spec())
+            return lacksMemory(write.spec(), isFull)
                     ? Errors.OUT_OF_MEMORY
                     : run(write.parser().parseAgain(line), database, number, at, isFull);
         }
         throw new CorruptEntryException("a command that is no write: " + line.textAt(0));
+    }
+
+    /** Whether a command is refused for want of memory, unless its procedure has begun to write. */
+    boolean lacksMemory(Spec spec, boolean isFull) {
+        return isFull && (spec.has(Flag.DENYOOM) || addsToOverdrawn(spec));
     }
 
     /** A script may only remove: each of its commands is looked at. */
@@ -111,7 +116,7 @@ final class Executor {
 
         @Override
         void brings(Spec spec, long bytes) {
-            keys.room().fillsOnlyFreed(isFull && spec.has(Flag.DENYOOM));
+            keys.room().fillsOnlyFreed(lacksMemory(spec, isFull));
             // A message is counted where it is published.
             if (!spec.addsNothing() && !spec.has(Flag.COUNTS_LISTENERS)) {
                 keys.room().takes(bytes);
@@ -126,8 +131,8 @@ final class Executor {
         @Override
         Reply write(Spec spec, int number, Supplier<Command.Action> action) {
             // The setting of the command before does not count, be it a script's.
-            keys.room().fillsOnlyFreed(isFull && spec.has(Flag.DENYOOM));
-            if ((isFull && writes == 0 && spec.has(Flag.DENYOOM)) || addsToOverdrawn(spec)) {
+            keys.room().fillsOnlyFreed(lacksMemory(spec, isFull));
+            if (writes == 0 && lacksMemory(spec, isFull)) {
                 return Errors.OUT_OF_MEMORY;
             }
             keys.effects().event(spec.event());

@@ -123,7 +123,7 @@ final class Items {
         if (known != null) {
             return known;
         }
-        if (isFull && has(transaction, spec -> spec.has(Flag.DENYOOM))) {
+        if (isFull && has(transaction, spec -> executor.lacksMemory(spec, true))) {
             return ABORTED_WITHOUT_MEMORY;
         }
         // A transaction runs whole, or not at all.

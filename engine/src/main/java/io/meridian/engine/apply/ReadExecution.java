@@ -167,7 +167,7 @@ public class ReadExecution implements Execution {
 
     /** Refuses a line that names other keys than the script was given, in Upstash's words, or that empties all. */
     private static void checkDeclared(Set<Bytes> declared, Spec spec, Args line) {
-        if (spec.has(Flag.REMOVES)) {
+        if (spec.has(Flag.REMOVES) && spec.keys().isEmpty()) {
             throw new CommandException("ERR " + spec.name() + " is not allowed" + WITH_ONLY_KEYS);
         }
         Permissions.optionThatReadsAll(spec, line).ifPresent(option -> {

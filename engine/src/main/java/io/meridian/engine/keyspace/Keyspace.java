@@ -93,7 +93,7 @@ public interface Keyspace extends KeyspaceView {
      */
     void takes(long bytes);
 
-    /** Refuses with OOM a command that mostly removes and is about to add, where its database is far beyond full. */
+    /** Refuses with OOM a command that is about to add what nobody has counted, where its database is overdrawn. */
     void checkNotOverdrawn();
 
     /**

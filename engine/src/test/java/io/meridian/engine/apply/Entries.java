@@ -9,9 +9,11 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.testing.Bundles;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,15 @@ final class Entries {
             writer.addRefused(bundle, commands, _ -> true);
         }
         return writer.finish();
+    }
+
+    Bundle transaction(String... commands) {
+        Bundle bundle = new Bundle(ORIGIN, ++sequence);
+        List<Transaction.Step> queued = Arrays.stream(commands)
+                .<Transaction.Step>map(command -> new Transaction.Queued(0, Args.of(command.split(" "))))
+                .toList();
+        bundle.transaction(0, new Transaction(List.of(), queued), false);
+        return bundle;
     }
 
     /** An entry of a leader for which a database is far beyond its memory. */

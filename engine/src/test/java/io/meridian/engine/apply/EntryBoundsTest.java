@@ -65,6 +65,19 @@ class EntryBoundsTest {
                 .noneMatch(Reply.Failure.class::isInstance);
     }
 
+    @Test
+    void whatIsOverdrawnIsNotStoppedMidway() {
+        apply(state, entries.entry(1, entries.bundle("SET tmp v", "RPUSH jobs " + "j".repeat(1_000))));
+        String moves = "EVAL redis.call('RPOP','jobs')return(redis.call('LPUSH','taken','j')) 0";
+
+        assertThat(apply(state, entries.overdrawn(Section.Overdrawn.ALL, 2, entries.bundle(moves))))
+                .containsExactly(Reply.ONE);
+        assertThat(apply(
+                        state,
+                        entries.overdrawn(Section.Overdrawn.ALL, 3, entries.transaction("RENAME tmp live", "DEL tmp"))))
+                .containsExactly(Errors.execAborted(Errors.OUT_OF_MEMORY.line()));
+    }
+
     /** Kept, it might be copied: by each replica, and again with each replay. */
     @Test
     void notEvenOneReplyOfAnyLengthIsKept() {

@@ -189,7 +189,9 @@ final class StreamReads {
             for (int i = 0; i < line.keys.size(); i++) {
                 behind.add(line.positionInGroup(view, i));
             }
-            // Not refused because memory is full, as in Redis: who empties a queue makes room.
+            // Not refused because memory is full, as in Redis: who empties a queue makes room. But what a script has
+            // freed before says nothing of how many entries become pending here.
+            view.checkNotOverdrawn();
             view.answers(line.isAcknowledged ? 0 : Pending.BYTES);
             for (Bytes key : new LinkedHashSet<>(line.keys)) {
                 StreamValue stream = view.find(key, StreamValue.class).orElseThrow();

@@ -107,6 +107,8 @@ class ScriptTest {
                 .contains("ERR SORT GET is not allowed" + refused);
         assertThat(eval(locking + "return redis.call('FLUSHALL')")).contains("ERR FLUSHALL is not allowed" + refused);
         assertThat(run(locking + "return redis.call('INCR', KEYS[1])", "n")).isEqualTo(Reply.ONE);
+        assertThat(run(locking + "return redis.call('XACK', KEYS[1], 'g', '1-1')", "s"))
+                .isEqualTo(Reply.ZERO);
         // The next one is free again.
         assertThat(eval("return redis.call('SET', 'k', 'v')")).isEqualTo(Reply.OK.toString());
     }
