@@ -79,6 +79,8 @@ public final class DatabaseQuota {
             long arrival = theoreticalArrivalNanos.get();
             long ahead = Math.max(0, arrival - nowNanos) + nanosOfEach;
             if (ahead > 2 * SECOND_NANOS) {
+                // It does not run, so it is none of the day's.
+                var _ = usedToday.updateAndGet(used -> Math.max(0, used - 1));
                 refused();
                 return NO_TURN;
             }

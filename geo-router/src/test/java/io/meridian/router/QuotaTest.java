@@ -169,6 +169,18 @@ final class QuotaTest {
     }
 
     @Test
+    void whatIsRefusedForItsPaceIsNoneOfTheDays() {
+        router = with(new Quota(Optional.of(1), Optional.of(3L), Optional.empty(), Optional.empty(), Optional.empty()));
+        for (int i = 0; i < 2; i++) {
+            assertThat(router.quota(0).turn(time.nanos())).isNotEqualTo(DatabaseQuota.NO_TURN);
+        }
+
+        Client client = new Client(LoneNode.TOKEN).send(times(9, "GET n"));
+
+        assertThat(client.replies).containsOnly(RouterErrors.TOO_MANY_COMMANDS);
+    }
+
+    @Test
     void aBurstDoesNotGetBeyondTheDaysCommands() {
         router = with(ofDay(5));
 
