@@ -67,6 +67,11 @@ final class AnswerRoom {
         return KeptReply.of(reply);
     }
 
+    /** Whether the node has the memory to make an answer of the replies so far. */
+    boolean mayBeAnswered() {
+        return untaken.mayBeMade(bytes);
+    }
+
     /** The reply to a command that does not run, because the room is used up. */
     Reply notRun() {
         return new Reply.Failure(RestErrors.notRun(limits.bodyBytesMax()));

@@ -171,6 +171,7 @@ final class EventStream {
 
     /** Has the feed go on, because the session takes commands again. */
     void goOn() {
+        all.awaitsRoomNoMore(this);
         if (!isEnding && !isOver) {
             feed.goOn(this);
         }

@@ -76,6 +76,10 @@ final class OpenEventStreams {
         wakeLater();
     }
 
+    void awaitsRoomNoMore(EventStream stream) {
+        awaitingRoom.remove(stream);
+    }
+
     private void wakeLater() {
         if (!isWaking && !awaitingRoom.isEmpty() && !isCrowded()) {
             isWaking = true;

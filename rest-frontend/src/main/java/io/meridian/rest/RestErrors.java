@@ -19,6 +19,8 @@ final class RestErrors {
     static final String NEEDS_TLS = "ERR this port speaks TLS only: use https://";
     static final Reply.Failure TOO_MUCH_UNTAKEN =
             FailureKind.BUSY.failure("too many long answers wait for this node's clients to take them");
+    static final Reply.Failure APPLIED_WITH_TOO_MUCH_UNTAKEN =
+            FailureKind.APPLIED.failure("too many long answers wait for this node's clients to take them");
     static final String INVALID_IDEMPOTENCY_KEY =
             "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
     static final String WAITS =

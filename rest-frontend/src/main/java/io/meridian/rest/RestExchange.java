@@ -226,6 +226,10 @@ final class RestExchange {
 
     /** Makes the answer once commands have run; a reply that cannot be written costs only this request its answer. */
     private RestAnswer answer(HttpResponseStatus status, Supplier<byte[]> body) {
+        if (!room.mayBeAnswered()) {
+            Reply.Failure failure = wrote ? RestErrors.APPLIED_WITH_TOO_MUCH_UNTAKEN : RestErrors.TOO_MUCH_UNTAKEN;
+            return connection.server().refusal(asked.format(), RestErrors.statusOf(failure), failure.line());
+        }
         byte[] bytes;
         try {
             bytes = body.get();

@@ -20,9 +20,17 @@ final class UntakenAnswers {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether an answer of so many bytes may be made. */
+    /** Whether a read may add its reply to an answer, which has so many bytes then. */
     boolean hasRoom(long answerBytes) {
         return answerBytes <= SHORT_BYTES_MAX || bytes.get() < bytesMax;
+    }
+
+    /**
+     * Whether an answer whose replies are all there may be made. That may be long after they were read, and some may be
+     * of writes: so this bound is the higher one.
+     */
+    boolean mayBeMade(long answerBytes) {
+        return answerBytes <= SHORT_BYTES_MAX || bytes.get() / 2 < bytesMax;
     }
 
     /** Counts an answer until the promise is completed, whether it was taken or its client has left. */

@@ -56,6 +56,16 @@ class IdleReadersTest {
     }
 
     @Test
+    void atTwiceAsMuchWritesAreToldThatTheyWereApplied() throws IOException {
+        http.ask("GET", "/setrange/long/" + LONG_BYTES + "/x", "");
+        askAndDoNotRead("/getex/long");
+        askAndDoNotRead("/getex/long");
+
+        assertThat(http.ask("GET", "/getex/long", "").body()).startsWith("{\"error\":\"UNKNOWN applied, but too many");
+        assertThat(http.ask("GET", "/incr/n", "").body()).isEqualTo("{\"result\":1}");
+    }
+
+    @Test
     void aLongEntryIsSentOnceOthersHaveMadeRoomAndShortOnesMeanwhile() throws IOException {
         // In JSON each of these bytes takes six.
         http.ask("POST", "/xadd/long/1-0/f", "\u0001".repeat(LONG_BYTES / 6));
