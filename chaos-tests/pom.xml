@@ -78,4 +78,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Where modules are built side by side, this one waits for all others: its clusters need the whole machine. -->
+    <profile>
+      <id>side-by-side</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-bench</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-k8s</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

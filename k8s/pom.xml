@@ -63,4 +63,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Where modules are built side by side, this one waits for the distribution that the tests start. -->
+    <profile>
+      <id>side-by-side</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-server</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
