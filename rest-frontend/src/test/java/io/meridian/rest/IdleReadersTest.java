@@ -18,6 +18,9 @@ class IdleReadersTest {
     /** Far more than sockets take. */
     private static final int LONG_BYTES = 34 << 20;
 
+    /** So many control characters make as much JSON: each takes six bytes there. */
+    private static final int LONG_ESCAPED = LONG_BYTES / 6 + 1;
+
     private static final String BEARER = "Authorization: Bearer " + LoneNode.TOKEN;
     private static final int MAX = 40 << 20;
 
@@ -42,7 +45,7 @@ class IdleReadersTest {
 
     @Test
     void longReadsAreRefusedWhileOthersHaveNotTakenTheirs() throws IOException {
-        http.ask("GET", "/setrange/long/" + LONG_BYTES + "/x", "");
+        http.ask("GET", "/setrange/long/" + LONG_ESCAPED + "/x", "");
         askAndDoNotRead("/get/long");
 
         Answer refused = http.ask("GET", "/getrange/long/0/99999", "");
@@ -57,7 +60,7 @@ class IdleReadersTest {
 
     @Test
     void atTwiceAsMuchWritesAreToldThatTheyWereApplied() throws IOException {
-        http.ask("GET", "/setrange/long/" + LONG_BYTES + "/x", "");
+        http.ask("GET", "/setrange/long/" + LONG_ESCAPED + "/x", "");
         askAndDoNotRead("/getex/long");
         askAndDoNotRead("/getex/long");
 
@@ -67,8 +70,7 @@ class IdleReadersTest {
 
     @Test
     void aLongEntryIsSentOnceOthersHaveMadeRoomAndShortOnesMeanwhile() throws IOException {
-        // In JSON each of these bytes takes six.
-        http.ask("POST", "/xadd/long/1-0/f", "\u0001".repeat(LONG_BYTES / 6));
+        http.ask("POST", "/xadd/long/1-0/f", "\u0001".repeat(LONG_ESCAPED));
         http.ask("GET", "/xadd/s/1-0/f/short", "");
         String value = "v".repeat(100_000);
         http.ask("POST", "/xadd/s/2-0/f", value);
