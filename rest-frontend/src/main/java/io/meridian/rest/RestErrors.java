@@ -17,10 +17,8 @@ final class RestErrors {
     static final String NOT_AN_ARRAY = "ERR failed to parse command: expected a JSON array or command text";
     static final Reply.Failure TOO_MANY_CONNECTIONS = new Reply.Failure("ERR max concurrent connections exceeded");
     static final String NEEDS_TLS = "ERR this port speaks TLS only: use https://";
-    static final Reply.Failure TOO_MUCH_UNTAKEN =
-            FailureKind.BUSY.failure("too many long answers wait for this node's clients to take them");
-    static final Reply.Failure APPLIED_WITH_TOO_MUCH_UNTAKEN =
-            FailureKind.APPLIED.failure("too many long answers wait for this node's clients to take them");
+    private static final String UNTAKEN = "too many long answers wait for this node's clients to take them";
+    static final Reply.Failure TOO_MUCH_UNTAKEN = FailureKind.BUSY.failure(UNTAKEN);
     static final String INVALID_IDEMPOTENCY_KEY =
             "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
     static final String WAITS =
@@ -90,6 +88,11 @@ final class RestErrors {
     static Reply.Failure otherRepliesTooLarge(long limit) {
         return FailureKind.BUSY.failure(
                 "the replies to this connection's requests are too large together. Limit: " + limit + " bytes");
+    }
+
+    /** In the place of an answer with a write in it; of several commands, some may have failed. */
+    static Reply.Failure lostToUntaken(boolean isOneCommand) {
+        return (isOneCommand ? FailureKind.APPLIED : FailureKind.UNKNOWN).failure(UNTAKEN);
     }
 
     static String notRun(long limit) {

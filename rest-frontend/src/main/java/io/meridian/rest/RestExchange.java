@@ -226,8 +226,11 @@ final class RestExchange {
 
     /** Makes the answer once commands have run; a reply that cannot be written costs only this request its answer. */
     private RestAnswer answer(HttpResponseStatus status, Supplier<byte[]> body) {
+        // Also where the answer is lost: the client's next read must see what was written.
+        connection.answering(request);
+        RequestTerms.remember(request, Objects.requireNonNull(access), wrote, connection, session);
         if (!room.mayBeAnswered()) {
-            Reply.Failure failure = wrote ? RestErrors.APPLIED_WITH_TOO_MUCH_UNTAKEN : RestErrors.TOO_MUCH_UNTAKEN;
+            Reply.Failure failure = wrote ? RestErrors.lostToUntaken(asked.isAlone()) : RestErrors.TOO_MUCH_UNTAKEN;
             return connection.server().refusal(asked.format(), RestErrors.statusOf(failure), failure.line());
         }
         byte[] bytes;
@@ -242,9 +245,7 @@ final class RestExchange {
                             HttpResponseStatus.INTERNAL_SERVER_ERROR,
                             wrote ? RestErrors.UNWRITABLE_APPLIED : RestErrors.UNWRITABLE);
         }
-        connection.answering(request);
         String type = asked.format().resp2() ? RestAnswer.OCTETS : RestAnswer.JSON;
-        RequestTerms.remember(request, Objects.requireNonNull(access), wrote, connection, session);
         return status.equals(HttpResponseStatus.OK)
                 ? new RestAnswer(
                         status,
