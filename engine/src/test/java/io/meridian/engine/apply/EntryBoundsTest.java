@@ -65,6 +65,24 @@ class EntryBoundsTest {
                 .noneMatch(Reply.Failure.class::isInstance);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'XREADGROUP','GROUP','g','c','STREAMS','s','>'",
+                "'XCLAIM','s','g','c',0,'1-1','FORCE'",
+                "'XNACK','s','g','FAIL','IDS',1,'1-1','FORCE'"
+            })
+    void whatAScriptHasFreedMakesNoEntryPendingWhileOverdrawn(String words) {
+        String[] made = {
+            "XADD s 1-1 f v", "XGROUP CREATE s g 0", "XGROUP CREATECONSUMER s g c", "SET k " + "v".repeat(999)
+        };
+        apply(state, entries.entry(1, entries.bundle(made)));
+        String script = "EVAL redis.call('DEL','k')return(redis.pcall(" + words + ")) 0";
+
+        assertThat(apply(state, entries.overdrawn(Section.Overdrawn.ALL, 2, entries.bundle(script))))
+                .containsExactly(Errors.OUT_OF_MEMORY);
+    }
+
     @Test
     void whatIsOverdrawnIsNotStoppedMidway() {
         apply(state, entries.entry(1, entries.bundle("SET tmp v", "RPUSH jobs " + "j".repeat(1_000))));

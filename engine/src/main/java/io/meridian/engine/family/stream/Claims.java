@@ -49,6 +49,9 @@ final class Claims {
             StreamValue stream = GroupCommands.streamOf(keys, key, group);
             Named named = options.checked();
             named.checkReply(keys, stream);
+            if (named.isForced) {
+                keys.checkNotOverdrawn();
+            }
             GroupCommands.group(stream, key, group).takesIfNew(keys, key, consumer);
             Reply claimed = named.claim(keys, stream, at.epochMillis());
             keys.changed(key);

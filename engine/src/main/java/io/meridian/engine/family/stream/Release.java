@@ -90,6 +90,9 @@ final class Release {
             StreamValue stream = GroupCommands.streamOf(keys, key, name);
             Release line = options.checked();
             ConsumerGroup group = GroupCommands.group(stream, key, name);
+            if (line.isForced) {
+                keys.checkNotOverdrawn();
+            }
             long released = 0;
             // All ids are parsed before one entry is released.
             for (StreamId id : line.words.stream().map(StreamId::parse).toList()) {

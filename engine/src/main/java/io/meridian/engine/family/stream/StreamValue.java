@@ -139,8 +139,7 @@ public final class StreamValue implements Value {
         ownsTail = true;
         blockBytes += block(to - 1).memoryBytes();
         size++;
-        // XSETID may have set it to the largest number.
-        added += added == Long.MAX_VALUE ? 0 : 1;
+        added++;
         lastId = entry.id();
     }
 
