@@ -137,7 +137,8 @@ final class Settings {
             "How many commands a second each node takes from the clients of this database together. A second's worth"
                     + " may come at once. Further ones wait, a second at most, and those that would wait for longer are"
                     + " refused. The commands of one pipeline or transaction take their turns one after the other: it is"
-                    + " slowed, however long that takes, and not refused. Absent: any number.");
+                    + " slowed, however long that takes, and refused only where others have taken the next second's"
+                    + " turns. Absent: any number.");
     static final Setting<Long> DATABASE_DAY = optional(
             "databases.<database>.commands-per-day",
             Type.longCount(1, 1_000_000_000_000L),
