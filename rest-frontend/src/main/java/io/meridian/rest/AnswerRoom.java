@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
  * The room that one request's answer has for replies: for each of them, for all together, and beside those to the
  * other requests of the connection and of the node.
  *
- * <p>A reply that is too large is replaced by an error. A write has been applied by then, and its error says so. Because
- * of other requests it loses its reply only where the node's memory is at stake: see {@link #mayBeAnswered}.
+ * <p>A reply that is too large is replaced by an error. A write has been applied by then, and its error says so. It
+ * loses its reply because of other requests only where the node's memory is at stake: see {@link #mayBeAnswered}.
  */
 final class AnswerRoom {
     private final RestLimits limits;
