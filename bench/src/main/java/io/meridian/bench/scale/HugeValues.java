@@ -15,7 +15,7 @@ final class HugeValues {
     /** The commands in the order in which they run: later ones remove what earlier ones need. */
     static final List<String> COMMANDS = List.of(
             NOTHING,
-            "KEYS key:1*",
+            "KEYS key:11*",
             "KEYS none:*",
             "SCAN 0 COUNT 250000",
             "SMEMBERS set:part",

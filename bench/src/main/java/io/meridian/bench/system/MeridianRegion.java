@@ -26,6 +26,8 @@ public final class MeridianRegion implements AutoCloseable {
     private static final int VOTERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** A lone node is given commands that take many seconds: how long others wait is to be measured, not cut off. */
+    private static final String PATIENT = "timeouts: {request: 2m}\n";
 
     private final Path launcher;
     private final Path folder;
@@ -115,7 +117,7 @@ public final class MeridianRegion implements AutoCloseable {
         MeridianRegion region = new MeridianRegion(launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes));
         try {
             for (Node node : nodes) {
-                Files.writeString(region.configuration(node), region.yaml(node));
+                Files.writeString(region.configuration(node), region.yaml(node) + (voters == 1 ? PATIENT : ""));
             }
             if (hasCertificates) {
                 region.certify();
