@@ -269,6 +269,18 @@ final class LookedAtTest {
                 .isLessThan(5 * ELEMENTS);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SDIFFSTORE made longset", "ZDIFFSTORE made 101 longzset"})
+    void aLongMemberIsNotLookedForInEachOfManySmallSets(String line) {
+        StringBuilder small = new StringBuilder();
+        for (int i = 0; i < 100; i++) {
+            run("SADD word" + i + " w");
+            small.append(" word").append(i);
+        }
+
+        assertThat(looksOf(0, line + small)).isLessThan(LONG / 10);
+    }
+
     /** What is charged for nothing ends honest scripts and transactions. */
     @ParameterizedTest
     @ValueSource(

@@ -67,6 +67,13 @@ class CommandTableTest {
                         "SWAPDB");
     }
 
+    /** Else the workers of a queue could not empty it when the disk is low. */
+    @Test
+    void whatEndsAJobAddsNothing() {
+        assertThat(List.of("XACK", "XACKDEL", "XDEL", "XTRIM", "LPOP", "LREM", "SREM", "ZPOPMIN"))
+                .allMatch(name -> table.named(name).orElseThrow().spec().addsNothing());
+    }
+
     @Test
     void namesOfSubcommandsAreNoCommands() {
         refuses("unknown command 'client|id', with args beginning with: ", "client|id");
