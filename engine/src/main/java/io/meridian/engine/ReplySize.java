@@ -8,6 +8,9 @@ public final class ReplySize {
     // The bytes of an item's type, length and line breaks, or in JSON of its quotes and a comma.
     private static final int WIRE_BYTES = 8;
 
+    /** A status or an error up to this length is taken to fit in the place that is counted for an item. */
+    private static final int SHORT_LINE_BYTES = 256;
+
     private ReplySize() {}
 
     /** About what a reply takes when it is written to a client; once that is more than enough, it stops counting. */
@@ -39,7 +42,7 @@ public final class ReplySize {
             case Reply.Text text -> text.bytes().length();
             case Reply.Many many -> of(many.items(), each, enough);
             case Reply.ByProtocol either -> of(List.of(either.resp2(), either.resp3()), each, enough);
-            // These are as short as the place that is counted for them.
+            // No limit refuses one of these by itself: an error must get through, and a script's lines are cut.
             case Reply.Status _,
                     Reply.Int _,
                     Reply.Nil _,
@@ -53,8 +56,17 @@ public final class ReplySize {
     private static long of(List<Reply> items, int each, long enough) {
         long bytes = 0;
         for (int i = 0; i < items.size() && bytes <= enough; i++) {
-            bytes += each + of(items.get(i), each, enough - bytes);
+            Reply item = items.get(i);
+            bytes += each + of(item, each, enough - bytes) + ofLongLine(item);
         }
         return bytes;
+    }
+
+    /** A script may answer many long lines at once. */
+    private static int ofLongLine(Reply item) {
+        int length = item instanceof Reply.Failure failure
+                ? failure.bytes().length()
+                : item instanceof Reply.Status status ? status.text().length() : 0;
+        return length > SHORT_LINE_BYTES ? length : 0;
     }
 }

@@ -26,6 +26,9 @@ final class LuaReplies {
     /** About how many bytes a reply takes beside its content. */
     private static final int REPLY_BYTES = 48;
 
+    /** No limit on replies refuses a status or an error, so a script must not make long ones. */
+    private static final int LINE_BYTES_MAX = 4096;
+
     private static final Reply.Failure TOO_DEEP = new Reply.Failure("ERR reached lua stack limit");
 
     private static final LuaString ERR = LuaString.of("err");
@@ -146,14 +149,11 @@ final class LuaReplies {
     /** Looks for the fields that make a table another reply than an array, in Redis' order. */
     private Reply ofTable(LuaTable table, boolean isResp3, int depth) {
         if (table.get(ERR) instanceof LuaString line) {
-            return failure(line);
+            return new Reply.Failure(Errors.quoting("", paid(line), ""));
         }
         if (table.get(OK) instanceof LuaString text) {
-            return new Reply.Status(Bytes.of(text.bytes())
-                    .beforeZero()
-                    .toString()
-                    .replace('\r', ' ')
-                    .replace('\n', ' '));
+            Bytes said = paid(text).beforeZero();
+            return new Reply.Status(said.toString().replace('\r', ' ').replace('\n', ' '));
         }
         if (table.get(DOUBLE) instanceof Double number) {
             return new Reply.Real(number);
@@ -188,8 +188,16 @@ final class LuaReplies {
         return new Reply.Array(items);
     }
 
-    /** An error's line, which ends at a zero and has blanks for line breaks. */
-    static Reply.Failure failure(LuaString line) {
-        return new Reply.Failure(Errors.quoting("", Bytes.of(line.bytes()), ""));
+    /** A text {@link #cut} for a line, whose copy the script pays for. */
+    private Bytes paid(LuaString text) {
+        Bytes line = cut(text);
+        lua.budget().allocate(line.length());
+        return line;
+    }
+
+    /** As much of a text as a status or an error may have. */
+    static Bytes cut(LuaString text) {
+        Bytes all = Bytes.of(text.bytes());
+        return all.slice(0, Math.min(all.length(), LINE_BYTES_MAX));
     }
 }

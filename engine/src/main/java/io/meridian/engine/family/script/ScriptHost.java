@@ -224,8 +224,8 @@ final class ScriptHost {
         Object value = uncaught.value();
         Bytes said =
                 switch (value) {
-                    case LuaTable table when table.get(ERR) instanceof LuaString text -> Bytes.of(text.bytes());
-                    case LuaString text -> Errors.quoting("ERR ", Bytes.of(text.bytes()), "");
+                    case LuaTable table when table.get(ERR) instanceof LuaString text -> LuaReplies.cut(text);
+                    case LuaString text -> Errors.quoting("ERR ", LuaReplies.cut(text), "");
                     case Double exact -> Bytes.of("ERR " + Numbers.format(exact));
                     case null, default -> Bytes.of("ERR unknown error");
                 };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.testing.RedisCli;
 import java.lang.management.ManagementFactory;
@@ -34,6 +35,23 @@ class ScriptTest {
     private String eval(String script) {
         Reply reply = cli.reply(List.of(Bytes.of("EVAL"), Bytes.of(script), Bytes.of("0")));
         return reply instanceof Reply.Failure failure ? failure.line() : reply.toString();
+    }
+
+    /** No limit on replies refuses a line. */
+    @ParameterizedTest
+    @ValueSource(strings = {"return {ok=long}", "return {err=long}", "error(long)", "error({err=long})"})
+    void aLongLineIsCut(String end) {
+        assertThat(eval("local long = ('x'):rep(1e6) " + end)).hasSizeBetween(4_000, 4_300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ok", "err"})
+    void linesInsideOfAReplyCountWithTheirLength(String kind) {
+        String many =
+                "local t, line = {}, {" + kind + "=('x'):rep(4000)} for i = 1, KEYS[1] do t[i] = line end return t";
+
+        assertThat(ReplySize.onWire(run(many, "100"), Long.MAX_VALUE)).isGreaterThan(400_000);
+        assertThat(run(many, "20000")).isInstanceOf(Reply.Failure.class);
     }
 
     /** Each would go on for ever, or take all memory of every replica. */
