@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * may be applied and no snapshot begun before this one is at its end.
  */
 public final class EntryCursor {
-    private static final Reply.Failure LOST = FailureKind.APPLIED.failure("its reply is not kept any more");
+    /** Not {@link FailureKind#APPLIED}: the reply that is gone may have been a refusal. */
+    private static final Reply.Failure LOST =
+            FailureKind.UNKNOWN.failure("the command has run, but its reply is not kept any more");
+
     private static final Reply[] JUST_OK = {Reply.OK};
     private static final Reply[] NONE = {};
 

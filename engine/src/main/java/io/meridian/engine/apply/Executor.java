@@ -115,11 +115,11 @@ final class Executor {
         }
 
         @Override
-        void brings(Spec spec, long bytes) {
+        void brings(Spec spec, long bytes, int words) {
             keys.room().fillsOnlyFreed(lacksMemory(spec, isFull));
             // A message is counted where it is published.
             if (!spec.addsNothing() && !spec.has(Flag.COUNTS_LISTENERS)) {
-                keys.room().takes(bytes);
+                keys.room().scriptTakes(bytes, words);
             }
         }
 

@@ -128,7 +128,7 @@ public class ReadExecution implements Execution {
                 case Command.Read read -> parseNew(read.parser(), line).replicated(keys.numbered(number));
                 case Command.Write write -> {
                     // A script's words are in no entry, so that none has paid for them.
-                    brings(write.spec(), line.byteCount() + WRITE_BYTES);
+                    brings(write.spec(), line.byteCount() + WRITE_BYTES, line.count());
                     yield write(write.spec(), number, () -> parseNew(write.parser(), line));
                 }
                 case Command.Local local -> parseNew(local.parser(), line).inScript(keys);
@@ -138,8 +138,8 @@ public class ReadExecution implements Execution {
         }
     }
 
-    /** A script's write is about to bring so many bytes of its own; refuses it where that is too much. */
-    void brings(Spec spec, long bytes) {}
+    /** A script's write is about to bring so many bytes in so many words; refuses it where that is too much. */
+    void brings(Spec spec, long bytes, int words) {}
 
     /** Runs a write, which is parsed only if it is not refused before. */
     Reply write(Spec spec, int number, Supplier<Command.Action> action) {

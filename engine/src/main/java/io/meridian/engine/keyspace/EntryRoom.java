@@ -35,6 +35,12 @@ public final class EntryRoom {
      */
     private static final int WHOLE = 4;
 
+    /** More than a new key of any type takes beside its words: a stream with a group is the largest. */
+    private static final int WRITE_BYTES_MAX = 768;
+
+    /** More than a word takes beside its bytes, as an element of any type. */
+    private static final int WORD_BYTES_MAX = 48;
+
     private final MemoryAccount memory;
     private final UseClock useClock;
     // The last refusals by database; only of databases that have room of their own. For leaders, and not replicated.
@@ -55,6 +61,8 @@ public final class EntryRoom {
     private long shareLeft = SHARE_BYTES;
     private long bytesBefore;
     private boolean fillsOnlyFreed;
+    // The most that the writes of its scripts can have taken, where its database is overdrawn.
+    private long scriptBytesMax;
 
     /** Bytes that the commands of some databases may take, and have taken beside their shares. */
     private static final class Room {
@@ -133,6 +141,7 @@ public final class EntryRoom {
         room = ofDatabases.isEmpty() ? ofOthers : ofDatabases.getOrDefault(database, ofOthers);
         shareLeft = SHARE_BYTES;
         fillsOnlyFreed = false;
+        scriptBytesMax = 0;
         bytesBefore = memory.bytes();
     }
 
@@ -167,6 +176,22 @@ public final class EntryRoom {
             checkTakes(bytes);
             count(bytes);
         }
+    }
+
+    /**
+     * Does as {@link #takes} for a script's write of so many words. What a write really takes is known only afterwards,
+     * and the next script could free that and spend it. So where the database is overdrawn, all its writes together
+     * count with the most that they can take.
+     */
+    public void scriptTakes(long bytes, int words) {
+        if (fillsOnlyFreed && isOverdrawn()) {
+            long most = scriptBytesMax + bytes + WRITE_BYTES_MAX + (long) words * WORD_BYTES_MAX;
+            if (!hasFreed(most)) {
+                throw new CommandException(Errors.OUT_OF_MEMORY);
+            }
+            scriptBytesMax = most;
+        }
+        takes(bytes);
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Moment;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -81,6 +82,47 @@ class EntryBoundsTest {
 
         assertThat(apply(state, entries.overdrawn(Section.Overdrawn.ALL, 2, entries.bundle(script))))
                 .containsExactly(Errors.OUT_OF_MEMORY);
+    }
+
+    /** Else the next script would free that, and spend it: without end. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "redis.call('ZADD','z',unpack(numbers))",
+                "redis.call('SADD','z','x',unpack(numbers))",
+                "redis.call('HSET','z',unpack(numbers))",
+                "redis.call('HSETEX','z','EX',99,'FIELDS',1000,unpack(numbers))",
+                "redis.call('RPUSH','z',unpack(numbers))",
+                "redis.call('PFADD','z',unpack(numbers))",
+                "for\ti=1,129\tdo\tredis.call('ZADD','z',1,i)end",
+                "redis.call('XADD','z','*','f','v')",
+                "redis.call('XGROUP','CREATE','z','g',0,'MKSTREAM')",
+                "redis.call('JSON.SET','z','$',cjson.encode(numbers))"
+            })
+    void noScriptEndsWithMoreThanItFoundWhileOverdrawn(String makes) {
+        String numbers = "EVAL local\tnumbers={}for\ti=1,2000\tdo\tnumbers[i]=i\tend;";
+        for (int padding = 1; padding < 200_000; padding += 1 + padding / 8) {
+            assertThat(apply(state, entries.entry(1, entries.bundle("FLUSHALL", numbers + makes + " 0"))))
+                    .noneMatch(Reply.Failure.class::isInstance);
+            long before = state.memoryBytes();
+            String pads = "redis.call('DEL','z')redis.call('SET','p',('p'):rep(" + padding + "))";
+
+            apply(state, entries.overdrawn(Section.Overdrawn.ALL, 1, entries.bundle(numbers + pads + makes + " 0")));
+
+            assertThat(state.memoryBytes()).as("beside %d bytes", padding).isLessThanOrEqualTo(before);
+        }
+    }
+
+    /** Many clients share a bundle, and one's write may have been refused. */
+    @Test
+    void aRepetitionWhoseRepliesAreGoneDoesNotCallARefusedWriteApplied() {
+        apply(state, entries.entry(1, entries.bundle("SETRANGE long 100000 x", "RPUSH list a")));
+        Bundle twice = entries.bundle("GETDEL long", "INCR list");
+        apply(state, entries.entry(2, twice));
+
+        assertThat(apply(state, entries.entry(3, twice)).getLast())
+                .isInstanceOfSatisfying(
+                        Reply.Failure.class, lost -> assertThat(lost.kind()).isEqualTo(FailureKind.UNKNOWN));
     }
 
     @Test
