@@ -226,9 +226,7 @@ final class RestExchange {
 
     /** Makes the answer once commands have run; a reply that cannot be written costs only this request its answer. */
     private RestAnswer answer(HttpResponseStatus status, Supplier<byte[]> body) {
-        // Also where the answer is lost: the client's next read must see what was written.
-        connection.answering(request);
-        RequestTerms.remember(request, Objects.requireNonNull(access), wrote, connection, session);
+        rememberToken();
         if (!room.mayBeAnswered()) {
             Reply.Failure failure = wrote ? RestErrors.lostToUntaken(asked.isAlone()) : RestErrors.TOO_MUCH_UNTAKEN;
             return connection.server().refusal(asked.format(), RestErrors.statusOf(failure), failure.line());
@@ -254,6 +252,12 @@ final class RestExchange {
                         session.promises().tokenText(),
                         session.promises().lastRead())
                 : RestAnswer.of(status, type, bytes);
+    }
+
+    /** Also where the answer is lost: the client's next read must see what was written. */
+    private void rememberToken() {
+        connection.answering(request);
+        RequestTerms.remember(request, Objects.requireNonNull(access), wrote, connection, session);
     }
 
     private void endRound(RestTransaction open) {
@@ -284,6 +288,7 @@ final class RestExchange {
     }
 
     private void fail(Reply.Failure failure) {
+        rememberToken();
         finish(connection.server().refusal(asked.format(), RestErrors.statusOf(failure), failure.line()));
     }
 

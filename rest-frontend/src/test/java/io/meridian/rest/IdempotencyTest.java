@@ -44,6 +44,35 @@ class IdempotencyTest {
         is(http.post("/", "[\"INCR\",\"n\"]", "Idempotency-Key: k"), 200, "{\"result\":2}");
     }
 
+    /** The first try may have gone to another node. */
+    @Test
+    void theNextReadSeesAWriteWhoseAnswerIsNotKept() {
+        http.ask("GET", "/setrange/long/99999/x", "");
+        http.ask("GET", "/getdel/long", "", "Idempotency-Key: k");
+
+        assertThat(http.ask("GET", "/getdel/long", "", "Idempotency-Key: k").body())
+                .contains("UNKNOWN applied, but");
+        assertThat(rest.hasHandedItsLastIndex()).isTrue();
+    }
+
+    /** Only a client that sent a transaction hears of one. */
+    @Test
+    void aFullMemoryIsToldAsWithoutAKey() {
+        String set = "[\"SET\",\"k\",\"v\"]";
+        rest.node().replica().memoryIsFull(true);
+        Answer without = http.post("/", set);
+
+        assertThat(without.body()).startsWith("{\"error\":\"OOM ");
+        is(http.post("/", set, "Idempotency-Key: a"), without.status(), without.body());
+        is(http.post("/pipeline", "[" + set + "]", "Idempotency-Key: b"), without.status(), without.body());
+        assertThat(http.post("/multi-exec", "[" + set + "]", "Idempotency-Key: c")
+                        .body())
+                .contains("EXECABORT");
+
+        rest.node().replica().memoryIsFull(false);
+        is(http.post("/", set, "Idempotency-Key: a"), 200, "{\"result\":\"OK\"}");
+    }
+
     @Test
     void pipelinesAndTransactionsAreAppliedAsAWhole() {
         String commands = "[[\"INCR\",\"n\"],[\"LPUSH\",\"n\",\"x\"],[\"GET\",\"n\"]]";

@@ -72,6 +72,16 @@ class IdleReadersTest {
     }
 
     @Test
+    void theNextReadSeesAWriteWhoseAnswerWasLost() throws IOException {
+        http.ask("GET", "/setrange/long/" + LONG_ESCAPED + "/x", "");
+        askAndDoNotRead("/getex/long");
+        askAndDoNotRead("/getex/long");
+
+        assertThat(http.ask("GET", "/getdel/long", "").body()).contains("UNKNOWN applied");
+        assertThat(rest.hasHandedItsLastIndex()).isTrue();
+    }
+
+    @Test
     void aLongEntryIsSentOnceOthersHaveMadeRoomAndShortOnesMeanwhile() throws IOException {
         http.ask("POST", "/xadd/long/1-0/f", "\u0001".repeat(LONG_ESCAPED));
         http.ask("GET", "/xadd/s/1-0/f/short", "");

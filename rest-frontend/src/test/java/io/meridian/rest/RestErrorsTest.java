@@ -22,7 +22,7 @@ class RestErrorsTest {
                 "LOADING the replica of group us/0 on this node has not caught up yet | 503",
                 "MISCONF group us/0 takes no writes, nothing was applied: its disk is full | 503",
                 "UNKNOWN no answer from the leader of group us/0 in time, the write may have been applied | 503",
-                "UNKNOWN applied, but its reply is not kept any more | 400",
+                "UNKNOWN applied, but its reply is too large | 400",
                 "BUSY the scripts before this one took too long: this was not run, send it again | 429"
             })
     void onlyWhatMayWorkLaterIsWorthSendingAgain(String line, int status) {

@@ -7,9 +7,11 @@ import io.meridian.engine.command.Clients;
 import io.meridian.resp.LastingEpoll;
 import io.meridian.router.Frontend;
 import io.meridian.router.RouterSession;
+import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.LoneNode;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.tls.ClientTls;
+import io.meridian.router.token.SessionToken;
 import io.meridian.router.topology.Quota;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -23,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -174,6 +177,15 @@ final class RestFixture implements AutoCloseable {
                     return session.clients();
                 })
                 .get();
+    }
+
+    /** Whether the next read of this host's clients with a sync token sees all that the node has applied. */
+    boolean hasHandedItsLastIndex() {
+        EngineReplica replica = node.replica();
+        SessionToken.Seen last = new SessionToken.Seen(replica.group(), replica.incarnation(), replica.appliedIndex());
+        return server.handedTokens()
+                .of(new HandedTokens.Client("main", "default", "127.0.0.1"))
+                .equals(Optional.of(new SessionToken(List.of(last))));
     }
 
     /** How often a command was called. */

@@ -13,6 +13,7 @@ import io.meridian.engine.command.GroupLevels;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Name;
@@ -47,6 +48,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     private final List<Waiter> waiters = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private volatile boolean holding;
+    private volatile boolean isMemoryFull;
     private volatile Optional<Reply> answerAhead = Optional.empty();
     private volatile boolean leading = true;
     private volatile Optional<String> leader = Optional.empty();
@@ -111,6 +113,11 @@ public final class EngineReplica implements Replica, AutoCloseable {
     public void holdAndAnswer(Reply reply) {
         answerAhead = Optional.of(reply);
         hold();
+    }
+
+    /** From now on entries are those of a leader whose memory is full, or has room again. */
+    public void memoryIsFull(boolean isFull) {
+        isMemoryFull = isFull;
     }
 
     /** How many bundles are held; for the applier's thread. */
@@ -393,8 +400,17 @@ public final class EngineReplica implements Replica, AutoCloseable {
         try {
             long index = applied + 1;
             entries.begin(System.currentTimeMillis(), Moment.mix(index));
-            entries.add(bundle);
+            boolean isFull = isMemoryFull;
+            if (isFull) {
+                entries.add(new Section.Room(0));
+                entries.addRefused(bundle, AllCommands.TABLE, _ -> true);
+            } else {
+                entries.add(bundle);
+            }
             cursor = state.open(index, entries.finish());
+            if (isFull) {
+                var _ = cursor.applyNext(null);
+            }
             timer = new ItemTimer(System::nanoTime, bundle);
             replies = cursor.applyNext(bundle, timer);
             applied = index;
