@@ -85,6 +85,10 @@ final class WakingLog extends LogManagerImpl {
         super.appendEntries(entries, done);
         List<Waiter> woken;
         synchronized (waiters) {
+            if (waiters.isEmpty()) {
+                // As always on a follower.
+                return;
+            }
             woken = List.copyOf(waiters.values());
             waiters.clear();
         }
