@@ -125,6 +125,11 @@ final class Asking implements Query {
     }
 
     @Override
+    public boolean isShort() {
+        return mustBeShort;
+    }
+
+    @Override
     public Reply on(KeyspaceView keys) {
         isLong = false;
         Replica shown = replica;

@@ -20,6 +20,7 @@ import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Name;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.keyspace.Occasion;
 import io.meridian.engine.keyspace.RemovalCounts;
 import io.meridian.engine.keyspace.ScriptWork;
 import io.meridian.store.Proposal.Waiting;
@@ -186,14 +187,32 @@ final class AppliedState {
     /**
      * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock: for a reader's state.
      */
-    private NumberedView view(GroupState state, int database, int number) {
-        // Now, and not when the query first needs it: writes that came in time may wait for the lock meanwhile.
-        long millis = clock.millis();
-        boolean isEntryDue = isApplierWaiting || visibleIndex > appliedIndex;
-        return isEntryDue
-                ? strictView(state, database, number, millis)
-                : whole(state).view(database, number, millis, seed());
+    private NumberedView view(GroupState state, int database, int number, Query query) {
+        NumberedView view = whole(state).view(database, number, now);
+        if (!query.isShort()) {
+            // Now, and not when the query first needs it: writes that came in time may wait for the lock meanwhile.
+            var _ = view.nowMillis();
+        }
+        return view;
     }
+
+    private final Occasion now = new Occasion() {
+        @Override
+        public long nowMillis() {
+            return clock.millis();
+        }
+
+        @Override
+        public long settlingMillis() {
+            boolean isEntryDue = isApplierWaiting || visibleIndex > appliedIndex;
+            return isEntryDue ? Long.MAX_VALUE : GroupState.UNSETTLED_MILLIS;
+        }
+
+        @Override
+        public long seed() {
+            return AppliedState.seed();
+        }
+    };
 
     /** A view like {@link #view}'s as of a given time, in which only entries settle ends; see {@link GroupState}. */
     NumberedView strictView(GroupState state, int database, int number, long millis) {
@@ -209,7 +228,7 @@ final class AppliedState {
         return read(group -> {
             NumberedView view;
             try {
-                view = view(group, database, number);
+                view = view(group, database, number, query);
             } catch (CommandException unavailable) {
                 return unavailable.reply();
             }

@@ -15,6 +15,7 @@ import io.meridian.engine.keyspace.EvictionPolicy;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.keyspace.Occasion;
 import io.meridian.engine.keyspace.RemovalCounts;
 import io.meridian.engine.keyspace.UseClock;
 import io.meridian.engine.keyspace.Victims;
@@ -112,6 +113,11 @@ public final class GroupState {
     public NumberedView strictView(int database, int number, long nowMillis, long seed) {
         return keys.view(database, number, Math.max(nowMillis, epochMillis), epochMillis, seed)
                 .showingUses();
+    }
+
+    /** A view for a short query, which may ask for the time late, or never. */
+    public NumberedView view(int database, int number, Occasion occasion) {
+        return keys.view(database, number, epochMillis, occasion).showingUses();
     }
 
     /** A keyspace for one mutation outside of any entry: for tests of commands. */

@@ -156,6 +156,11 @@ public abstract sealed class Command {
     public interface Query {
         Reply on(KeyspaceView keys);
 
+        /** Whether it gives up rather than take long: see {@link KeyspaceView#mustBeShort}. */
+        default boolean isShort() {
+            return false;
+        }
+
         /** Answers the query; a refusal is a reply as well, and a query that is broken harms nobody else. */
         default Reply answer(KeyspaceView keys) {
             try {

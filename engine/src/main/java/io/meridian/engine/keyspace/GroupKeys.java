@@ -170,6 +170,11 @@ public final class GroupKeys {
         return new NumberedView(this, database, checked(number), nowMillis, settledMillis, seed);
     }
 
+    /** The same, no earlier than the last entry's moment, whose time and chance are asked for when they are needed. */
+    public NumberedView view(int database, int number, long epochMillis, Occasion occasion) {
+        return new NumberedView(this, database, checked(number), epochMillis, occasion);
+    }
+
     /** A keyspace for one mutation: its changes get a version of their own. */
     public NumberedKeyspace keyspace(int database, int number, long nowMillis, long seed) {
         if (database < 0 || database >= DATABASES_MAX) {

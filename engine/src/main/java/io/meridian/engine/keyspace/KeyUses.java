@@ -42,7 +42,7 @@ final class KeyUses {
         return (short) (1 + seconds % SECONDS_AROUND);
     }
 
-    private boolean areCounted() {
+    boolean areCounted() {
         return clock.policyOf(database).by == EvictionPolicy.By.FREQUENCY;
     }
 

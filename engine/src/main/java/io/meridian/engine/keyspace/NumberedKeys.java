@@ -68,6 +68,11 @@ final class NumberedKeys {
         return table.use(table.tagOf(key), key, uses, chance);
     }
 
+    /** Whether {@link #use} needs its chance. */
+    boolean countsUses() {
+        return uses.areCounted();
+    }
+
     /** How a key was used on this node; of one that is not there, nothing is known. */
     KeyUse useOf(Bytes key) {
         return uses.told(table.useOf(table.tagOf(key), key));

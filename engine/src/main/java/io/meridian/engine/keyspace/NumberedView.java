@@ -20,9 +20,12 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     final GroupKeys keys;
     final int database;
     private final int number;
-    private final long nowMillis;
-    private final long settledMillis;
-    private final long seed;
+    private long nowMillis;
+    private long settledMillis;
+    private long seed;
+    // Who is still to be asked for the time, and for the seed; null once they are known.
+    private @Nullable Occasion timeFrom;
+    private @Nullable Occasion seedFrom;
     private final NumberedView root;
     private boolean metUnsettled;
     private boolean mustBeShort;
@@ -44,24 +47,46 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         this.root = this;
     }
 
+    /** @param epochMillis the last entry's moment: the view is no earlier */
+    NumberedView(GroupKeys keys, int database, int number, long epochMillis, Occasion occasion) {
+        this(keys, database, number, epochMillis, epochMillis, 0);
+        this.timeFrom = occasion;
+        this.seedFrom = occasion;
+    }
+
     NumberedView(NumberedView sibling, int number) {
         this.keys = sibling.keys;
         this.database = sibling.database;
         this.number = GroupKeys.checked(number);
-        this.nowMillis = sibling.nowMillis;
+        this.nowMillis = sibling.nowMillis();
         this.settledMillis = sibling.settledMillis;
         this.root = sibling.root;
-        this.seed = Moment.mix(sibling.seed + ++root.siblings);
+        this.seed = Moment.mix(sibling.seed() + ++root.siblings);
     }
 
     @Override
     public long nowMillis() {
+        Occasion occasion = timeFrom;
+        if (occasion != null) {
+            timeFrom = null;
+            nowMillis = Math.max(nowMillis, occasion.nowMillis());
+            settledMillis = Math.max(settledMillis, nowMillis - occasion.settlingMillis());
+        }
         return nowMillis;
+    }
+
+    private long seed() {
+        Occasion occasion = seedFrom;
+        if (occasion != null) {
+            seedFrom = null;
+            seed = occasion.seed();
+        }
+        return seed;
     }
 
     @Override
     public boolean hasEnded(long endMillis) {
-        if (endMillis > nowMillis) {
+        if (endMillis == NEVER || endMillis > nowMillis()) {
             return false;
         }
         if (endMillis > settledMillis) {
@@ -160,7 +185,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public long draw(long n) {
-        return Moment.mix(seed + (n + 1) * 0x9E3779B97F4A7C15L);
+        return Moment.mix(seed() + (n + 1) * 0x9E3779B97F4A7C15L);
     }
 
     @Override
@@ -344,7 +369,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** The slot of a key that has not ended, for a command that uses the key. */
     final @Nullable Object usedSlotOf(Bytes key) {
-        Object slot = held().use(key, seed);
+        NumberedKeys held = held();
+        Object slot = held.use(key, held.countsUses() ? seed() : 0);
         return slot == null || hides(slot) ? null : slot;
     }
 

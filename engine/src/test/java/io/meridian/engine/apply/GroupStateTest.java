@@ -17,6 +17,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.keyspace.Occasion;
 import io.meridian.engine.testing.Bundles;
 import io.meridian.engine.value.StringValue;
 import java.io.IOException;
@@ -339,6 +340,42 @@ class GroupStateTest {
                         new Reply.Int(150),
                         Reply.ZERO,
                         Reply.OK);
+    }
+
+    @Test
+    void aQueryAsksForTimeAndChanceOnlyWhereItNeedsThemAndOnlyOnce() {
+        apply(state, entries.entry(10, entries.bundle("SET lasts v", "SET ends v PX 90")));
+        List<String> asked = new ArrayList<>();
+        NumberedView view = state.view(0, 0, new Occasion() {
+            @Override
+            public long nowMillis() {
+                asked.add("time");
+                return 100;
+            }
+
+            @Override
+            public long settlingMillis() {
+                return Long.MAX_VALUE;
+            }
+
+            @Override
+            public long seed() {
+                asked.add("chance");
+                return 7;
+            }
+        });
+
+        assertThat(view.find(Bytes.of("lasts"))).isPresent();
+        assertThat(view.find(Bytes.of("none"))).isEmpty();
+        assertThat(asked).isEmpty();
+
+        assertThat(view.find(Bytes.of("ends"))).isEmpty();
+        assertThat(view.metUnsettled()).isTrue();
+        assertThat(asked).containsExactly("time");
+
+        assertThat(view.numbered(0).exists(Bytes.of("ends"))).isFalse();
+        assertThat(view.randomKey()).contains(Bytes.of("lasts"));
+        assertThat(asked).containsExactly("time", "chance");
     }
 
     @Test
