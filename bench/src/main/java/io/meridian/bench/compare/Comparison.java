@@ -37,6 +37,7 @@ final class Comparison {
         systems.add(new EtcdStage(plan));
         List<Stage> stages = new ArrayList<>(plan.isInTurns() ? List.of(new TurnsStage(plan, systems)) : systems);
         stages.add(new LearnerStage(plan, plan.build()));
+        stages.add(new FarStage(plan, plan.build()));
         stages.add(new MemoryStage(plan, plan.build()));
         RedisPeer.ALL.forEach(redis -> stages.add(new RedisMemoryStage(redis)));
         stages.add(contents(plan, plan.build()));
@@ -51,6 +52,8 @@ final class Comparison {
                 new BesideStage(plan, earlier),
                 new LearnerStage(plan, plan.build()),
                 new LearnerStage(plan, earlier),
+                new FarStage(plan, plan.build()),
+                new FarStage(plan, earlier),
                 new MemoryStage(plan, plan.build()),
                 new MemoryStage(plan, earlier),
                 contents(plan, plan.build()),

@@ -40,7 +40,7 @@ final class IdleStage implements Stage {
 
     @Override
     public void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
-        try (DemoCluster demo = DemoCluster.start(build.launcher(), folder, plan.javaOpts())) {
+        try (DemoCluster demo = DemoCluster.start(build.launcher(), folder, plan.javaOpts(), DemoCluster.Wan.NONE)) {
             List<Long> servers = List.of(demo.pid());
             Compilers compilers = new Compilers(servers, plan.compilingMax());
             do {

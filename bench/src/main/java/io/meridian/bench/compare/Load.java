@@ -16,6 +16,7 @@ enum Load {
     SET_PIPELINED_OWN("SET, pipeline 16, own generator", Unit.PER_SECOND),
     MIXED_PIPELINED("SET and GET in turn, pipeline 16, own generator", Unit.PER_SECOND),
     SET_ALONE("SET or put, one at a time, p50", Unit.MILLIS),
+    SET_FAR("SET from a far region, 50 connections, p50", Unit.MILLIS),
     GET_LINEARIZABLE("linearizable GET or range, 50 clients", Text.GET.linearizable()),
     REST_GET("REST GET, 50 connections", Unit.PER_SECOND),
     REST_GET_PIPELINED("GET in a REST pipeline of 16, 50 connections", Unit.PER_SECOND),

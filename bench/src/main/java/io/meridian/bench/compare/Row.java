@@ -33,6 +33,10 @@ enum Row {
             "set-alone",
             "SET, one client, one at a time, p50",
             Claim.atMost(Load.SET_ALONE.of(MERIDIAN), Load.SET_ALONE.of(ETCD), 1.0, 0.5)),
+    SET_FAR(
+            "set-far",
+            "SET, 50 connections in a region that is 76 ms away, there and back, p50",
+            Claim.within(Load.SET_FAR.of(MERIDIAN), 100, 88)),
     GET_LINEARIZABLE(
             "get-linearizable",
             "linearizable GET, 50 connections",

@@ -8,9 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
-/** Three regions of three nodes in one process: {@code bin/meridian demo}, without delays between the regions. */
+/** Three regions of three nodes in one process: {@code bin/meridian demo}. */
 public final class DemoCluster implements AutoCloseable {
     private static final int REGIONS = 3;
     private static final int NODES = 3;
@@ -20,9 +21,17 @@ public final class DemoCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ServerProcess process;
+    private final int firstPort;
 
-    private DemoCluster(ServerProcess process) {
+    /** The delays between the regions, as the demo's {@code --wan} names them. */
+    public enum Wan {
+        NONE,
+        REALISTIC
+    }
+
+    private DemoCluster(ServerProcess process, int firstPort) {
         this.process = process;
+        this.firstPort = firstPort;
     }
 
     /**
@@ -30,7 +39,7 @@ public final class DemoCluster implements AutoCloseable {
      *
      * @param launcher the distribution's {@code bin/meridian}
      */
-    public static DemoCluster start(Path launcher, Path folder, String javaOpts)
+    public static DemoCluster start(Path launcher, Path folder, String javaOpts, Wan wan)
             throws IOException, InterruptedException {
         Files.createDirectories(folder);
         int resp = Ports.first(PORTS);
@@ -45,10 +54,10 @@ public final class DemoCluster implements AutoCloseable {
                 "--data",
                 folder.resolve("data").toAbsolutePath().toString(),
                 "--wan",
-                "none");
+                wan.name().toLowerCase(Locale.ROOT));
         Map<String, String> environment = javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts);
-        DemoCluster demo =
-                new DemoCluster(ServerProcess.start("demo", Cores.inUse().asOnlyServer(command), environment, folder));
+        DemoCluster demo = new DemoCluster(
+                ServerProcess.start("demo", Cores.inUse().asOnlyServer(command), environment, folder), resp);
         try {
             for (int region = 0; region < REGIONS; region++) {
                 for (int node = 0; node < NODES; node++) {
@@ -76,6 +85,11 @@ public final class DemoCluster implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** A node of eu-west, 76 ms there and back from the home of the database that it opens without a token. */
+    public Target secondRegion() {
+        return Target.open(firstPort + 10);
     }
 
     public long pid() {
