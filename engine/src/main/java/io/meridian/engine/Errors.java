@@ -20,6 +20,13 @@ public final class Errors {
     public static final Reply.Failure OTHER_REQUEST =
             new Reply.Failure("ERR another request had this Idempotency-Key, and nothing was applied");
 
+    /**
+     * Answers a write that came again, of whose first time no reply is left. Not {@link FailureKind#APPLIED}, because
+     * that reply may have been a refusal; but it is not to be sent once more either.
+     */
+    public static final Reply.Failure REPLY_NOT_KEPT =
+            FailureKind.UNKNOWN.failure("the command has run, but its reply is not kept any more");
+
     public static final Reply.Failure OUT_OF_MEMORY =
             new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
 

@@ -8,9 +8,6 @@ public final class ReplySize {
     // The bytes of an item's type, length and line breaks, or in JSON of its quotes and a comma.
     private static final int WIRE_BYTES = 8;
 
-    /** A status or an error up to this length is taken to fit in the place that is counted for an item. */
-    private static final int SHORT_LINE_BYTES = 256;
-
     private ReplySize() {}
 
     /** About what a reply takes when it is written to a client; once that is more than enough, it stops counting. */
@@ -57,16 +54,15 @@ public final class ReplySize {
         long bytes = 0;
         for (int i = 0; i < items.size() && bytes <= enough; i++) {
             Reply item = items.get(i);
-            bytes += each + of(item, each, enough - bytes) + ofLongLine(item);
+            bytes += Math.max(each, ofLine(item)) + of(item, each, enough - bytes);
         }
         return bytes;
     }
 
-    /** A script may answer many long lines at once. */
-    private static int ofLongLine(Reply item) {
-        int length = item instanceof Reply.Failure failure
+    /** The length of a status or an error, of which a script may answer many at once; 0 of other replies. */
+    private static int ofLine(Reply item) {
+        return item instanceof Reply.Failure failure
                 ? failure.bytes().length()
                 : item instanceof Reply.Status status ? status.text().length() : 0;
-        return length > SHORT_LINE_BYTES ? length : 0;
     }
 }

@@ -144,6 +144,9 @@ final class RestErrors {
         if (failure.equals(Errors.OTHER_REQUEST)) {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
         }
+        if (failure.equals(Errors.REPLY_NOT_KEPT)) {
+            return HttpResponseStatus.BAD_REQUEST;
+        }
         if (failure.equals(TOO_MANY_CONNECTIONS)) {
             return HttpResponseStatus.SERVICE_UNAVAILABLE;
         }

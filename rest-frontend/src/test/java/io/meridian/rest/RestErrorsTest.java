@@ -23,6 +23,7 @@ class RestErrorsTest {
                 "MISCONF group us/0 takes no writes, nothing was applied: its disk is full | 503",
                 "UNKNOWN no answer from the leader of group us/0 in time, the write may have been applied | 503",
                 "UNKNOWN applied, but its reply is too large | 400",
+                "UNKNOWN the command has run, but its reply is not kept any more | 400",
                 "BUSY the scripts before this one took too long: this was not run, send it again | 429"
             })
     void onlyWhatMayWorkLaterIsWorthSendingAgain(String line, int status) {

@@ -3,7 +3,7 @@ package io.meridian.engine.apply;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.FailureKind;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Moment;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
  * may be applied and no snapshot begun before this one is at its end.
  */
 public final class EntryCursor {
-    /** Not {@link FailureKind#APPLIED}: the reply that is gone may have been a refusal. */
-    private static final Reply.Failure LOST =
-            FailureKind.UNKNOWN.failure("the command has run, but its reply is not kept any more");
-
     private static final Reply[] JUST_OK = {Reply.OK};
     private static final Reply[] NONE = {};
 
@@ -192,7 +188,7 @@ public final class EntryCursor {
                 state.effects().begin(section.origin(), section.sequence(), writes);
                 replies[i] = written.written(timer == null ? state.items().apply(in, at) : timed(timer, i, in, at));
             } else {
-                replies[i] = known.length == 0 ? LOST : ReplyCodec.read(in);
+                replies[i] = known.length == 0 ? Errors.REPLY_NOT_KEPT : ReplyCodec.read(in);
             }
         }
         if (in.remaining() > 0) {

@@ -161,7 +161,7 @@ public final class EntryRoom {
 
     /** Whether the command that is being applied has removed as much before. */
     private boolean hasFreed(long bytes) {
-        return memory.bytes() + bytes <= bytesBefore;
+        return memory.bytes() + scriptBytesMax + bytes <= bytesBefore;
     }
 
     /**
@@ -185,13 +185,14 @@ public final class EntryRoom {
      */
     public void scriptTakes(long bytes, int words) {
         if (fillsOnlyFreed && isOverdrawn()) {
-            long most = scriptBytesMax + bytes + WRITE_BYTES_MAX + (long) words * WORD_BYTES_MAX;
+            long most = bytes + WRITE_BYTES_MAX + (long) words * WORD_BYTES_MAX;
             if (!hasFreed(most)) {
                 throw new CommandException(Errors.OUT_OF_MEMORY);
             }
-            scriptBytesMax = most;
+            scriptBytesMax += most;
+        } else {
+            takes(bytes);
         }
-        takes(bytes);
     }
 
     /**

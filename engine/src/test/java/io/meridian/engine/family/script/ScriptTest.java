@@ -50,7 +50,9 @@ class ScriptTest {
         String many =
                 "local t, line = {}, {" + kind + "=('x'):rep(4000)} for i = 1, KEYS[1] do t[i] = line end return t";
 
-        assertThat(ReplySize.onWire(run(many, "100"), Long.MAX_VALUE)).isGreaterThan(400_000);
+        assertThat(ReplySize.onWire(run(many, "100"), Long.MAX_VALUE)).isGreaterThanOrEqualTo(400_000);
+        assertThat(ReplySize.onWire(run(many.replace("4000", "200"), "100"), Long.MAX_VALUE))
+                .isGreaterThanOrEqualTo(20_000);
         assertThat(run(many, "20000")).isInstanceOf(Reply.Failure.class);
     }
 
