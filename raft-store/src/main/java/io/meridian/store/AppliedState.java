@@ -64,6 +64,7 @@ final class AppliedState {
     private final GroupClock clock;
     private final StampedLock lock = new StampedLock();
     private final AtomicInteger waitingReaders = new AtomicInteger();
+    private final AtomicInteger waitingWriters = new AtomicInteger();
 
     // Replaced under the exclusive lock by a snapshot's.
     private GroupState state;
@@ -77,7 +78,6 @@ final class AppliedState {
     private volatile @Nullable String failure;
     // The old state is let go of, and the new one not loaded yet; changed under the exclusive lock.
     private volatile boolean isLoading;
-    private volatile boolean isApplierWaiting;
     // The stamp of the exclusive lock while an entry is applied, and when it was taken; for the applier's thread.
     private long applying;
     private long heldSinceNanos;
@@ -155,6 +155,15 @@ final class AppliedState {
 
     /** Gives the state to a reader under the shared lock; it must not keep it, nor change what is replicated. */
     <T> T read(Function<GroupState, T> reader) {
+        long stamp = lockShared();
+        try {
+            return reader.apply(state);
+        } finally {
+            lock.unlockRead(stamp);
+        }
+    }
+
+    private long lockShared() {
         long stamp = lock.tryReadLock();
         if (stamp == 0) {
             waitingReaders.incrementAndGet();
@@ -164,11 +173,7 @@ final class AppliedState {
                 waitingReaders.decrementAndGet();
             }
         }
-        try {
-            return reader.apply(state);
-        } finally {
-            lock.unlockRead(stamp);
-        }
+        return stamp;
     }
 
     /** Gives the state, as {@link #read} does, to a reader that returns nothing. */
@@ -185,18 +190,20 @@ final class AppliedState {
     }
 
     /**
-     * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock: for a reader's state.
+     * A view for a query that is in no entry; refuses while {@link #isLoading}. Needs the lock.
      */
-    private NumberedView view(GroupState state, int database, int number, Query query) {
-        NumberedView view = whole(state).view(database, number, now);
+    private NumberedView view(int database, int number, Query query) {
+        NumberedView view = whole(state).view(database, number, occasion);
+        // A write that keeps a key may have come in time, and wait for the lock. A view that asks for the time late
+        // looks for such a write only then, and so settles no end wrongly; but an eventual read would hide the key. So
+        // a query that may hold the lock for long takes its time now.
         if (!query.isShort()) {
-            // Now, and not when the query first needs it: writes that came in time may wait for the lock meanwhile.
             var _ = view.nowMillis();
         }
         return view;
     }
 
-    private final Occasion now = new Occasion() {
+    private final Occasion occasion = new Occasion() {
         @Override
         public long nowMillis() {
             return clock.millis();
@@ -204,7 +211,7 @@ final class AppliedState {
 
         @Override
         public long settlingMillis() {
-            boolean isEntryDue = isApplierWaiting || visibleIndex > appliedIndex;
+            boolean isEntryDue = waitingWriters.get() > 0 || visibleIndex > appliedIndex;
             return isEntryDue ? Long.MAX_VALUE : GroupState.UNSETTLED_MILLIS;
         }
 
@@ -225,10 +232,11 @@ final class AppliedState {
      * @param looked is told, afterwards, how much it has looked at
      */
     Reply answer(int database, int number, Query query, Consumer<NumberedView> looked) {
-        return read(group -> {
+        long stamp = lockShared();
+        try {
             NumberedView view;
             try {
-                view = view(group, database, number, query);
+                view = view(database, number, query);
             } catch (CommandException unavailable) {
                 return unavailable.reply();
             }
@@ -237,7 +245,9 @@ final class AppliedState {
             } finally {
                 looked.accept(view);
             }
-        });
+        } finally {
+            lock.unlockRead(stamp);
+        }
     }
 
     private GroupState whole(GroupState state) {
@@ -300,17 +310,20 @@ final class AppliedState {
     }
 
     private void lockForEntry() {
-        applying = lockForApplier();
+        applying = lockExclusively();
         heldSinceNanos = System.nanoTime();
     }
 
-    /** Takes the exclusive lock. New readers may begin while others read, so long reads are told to wait. */
-    private long lockForApplier() {
+    /**
+     * The only way to the exclusive lock. New readers may begin while others read, so long reads are told to wait; and
+     * all queries are told that an entry may be due, also while the applier waits to begin or load a snapshot.
+     */
+    private long lockExclusively() {
         long stamp = lock.tryWriteLock();
         if (stamp == 0) {
-            isApplierWaiting = true;
+            waitingWriters.incrementAndGet();
             stamp = lock.writeLock();
-            isApplierWaiting = false;
+            waitingWriters.decrementAndGet();
         }
         return stamp;
     }
@@ -320,7 +333,7 @@ final class AppliedState {
      * turn, each beginning before the other ends, would keep all writes waiting for as long as there are any.
      */
     void letWritesPass() {
-        while (isApplierWaiting) {
+        while (waitingWriters.get() > 0) {
             LockSupport.parkNanos(WRITE_PAUSE_NANOS);
         }
     }
@@ -433,7 +446,7 @@ final class AppliedState {
      * not closed.
      */
     SnapshotCursor beginSnapshot() {
-        long stamp = lock.writeLock();
+        long stamp = lockExclusively();
         try {
             return state.beginSnapshot();
         } finally {
@@ -463,7 +476,7 @@ final class AppliedState {
         SnapshotCursor cursor = null;
         long at = 0;
         while (cursor == null) {
-            long stamp = lock.writeLock();
+            long stamp = lockExclusively();
             try {
                 if (!isLoading && state.canBeginSnapshot()) {
                     cursor = state.beginSnapshot();
@@ -510,7 +523,7 @@ final class AppliedState {
 
     /** Takes another state, a snapshot's, in the place of this one. */
     void replace(GroupState loaded, long index) {
-        long stamp = lock.writeLock();
+        long stamp = lockExclusively();
         try {
             loaded.replace(state);
             state = loaded;
@@ -529,7 +542,7 @@ final class AppliedState {
      * again after each start.
      */
     void letGo() {
-        long stamp = lock.writeLock();
+        long stamp = lockExclusively();
         try {
             GroupState none = new GroupState(commands);
             none.replace(state);

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.ScriptWork;
 import io.meridian.engine.testing.Bundles;
 import io.meridian.store.Proposal.Waiting;
@@ -23,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write that keeps a key was in time, but is applied long after the key's end: no read may say that it is gone. */
 final class KeptInTimeTest {
@@ -85,6 +89,53 @@ final class KeptInTimeTest {
 
         assertThat(meanwhile).isEqualTo(UNSETTLED);
         eventually("the key is kept", () -> answer(LOOK).equals(Reply.OK));
+    }
+
+    /** It asks for the time only when it meets the key, and so must look only then whether an entry waits. */
+    @Test
+    void norByAShortQueryWhoseThreadWasHeldUp() {
+        entries.begin(100, 2);
+        Bytes keeps = entry(2, "PERSIST", "k");
+        Thread applier = Thread.ofPlatform().daemon().unstarted(() -> state.apply(2, keeps, List.of()));
+
+        Reply meanwhile = answer(new Query() {
+            @Override
+            public boolean isShort() {
+                return true;
+            }
+
+            @Override
+            public Reply on(KeyspaceView keys) {
+                applier.start();
+                eventually("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
+                pass(2_000);
+                return LOOK.on(keys);
+            }
+        });
+
+        assertThat(meanwhile).isEqualTo(UNSETTLED);
+    }
+
+    /** The entry that keeps the key may be next. */
+    @ParameterizedTest
+    @ValueSource(strings = {"begins a snapshot", "loads one", "lets go"})
+    void norWhileTheApplierWaitsForSomethingElse(String what) {
+        pass(2_000);
+        Thread applier = Thread.ofPlatform().daemon().unstarted(() -> {
+            switch (what) {
+                case "begins a snapshot" -> state.close(state.beginSnapshot());
+                case "loads one" -> state.replace(GroupState.begun(AllCommands.TABLE, 1, 1), 2);
+                default -> state.letGo();
+            }
+        });
+
+        Reply meanwhile = state.read(_ -> {
+            applier.start();
+            eventually("it waits for the lock", () -> applier.getState() == Thread.State.WAITING);
+            return answer(LOOK);
+        });
+
+        assertThat(meanwhile).isEqualTo(UNSETTLED);
     }
 
     @Test
