@@ -25,6 +25,12 @@ import org.slf4j.LoggerFactory;
 final class TailLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(TailLogStorage.class);
 
+    /**
+     * Given for an entry before the log's beginning; of term 0. JRaft looks whether it has an entry, gives back its
+     * lock, and only then asks for it: were the log cut in between, it would take null for damage, and stop.
+     */
+    static final LogEntry CUT_OFF = new LogEntry(EntryType.ENTRY_TYPE_NO_OP);
+
     private final Path folder;
     private final RaftStorage.Owner owner;
     private final LogTail tail = new LogTail();
@@ -139,7 +145,8 @@ final class TailLogStorage implements LogStorage {
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        return tail.get(index, disk);
+        LogEntry entry = tail.get(index, disk);
+        return entry == null && index < getFirstLogIndex() ? CUT_OFF : entry;
     }
 
     private @Nullable LogEntry read(long index) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's log manager, but a replicator that waits for entries goes on where its owner says: on the thread that writes
@@ -93,6 +94,15 @@ final class WakingLog extends LogManagerImpl {
             waiters.clear();
         }
         woken.forEach(this::wake);
+    }
+
+    /** Null also for an entry that is {@link TailLogStorage#CUT_OFF cut off} meanwhile: a snapshot is sent instead. */
+    // Compares references: that one is no entry of any log.
+    @SuppressWarnings("ReferenceEquality")
+    @Override
+    public @Nullable LogEntry getEntry(long index) {
+        LogEntry entry = super.getEntry(index);
+        return entry == TailLogStorage.CUT_OFF ? null : entry;
     }
 
     private void wake(Waiter waiter) {

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -36,18 +38,31 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class WakingLogTest {
     private final BlockingQueue<Handed> handed = new LinkedBlockingQueue<>();
-    private final WakingLog log = new WakingLog((node, work) -> handed.add(new Handed(node, work)));
+    private final List<RaftException> errors = new CopyOnWriteArrayList<>();
     private final List<Object> wentOn = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    private WakingLog log;
+    private TailLogStorage storage;
 
     private record Handed(String node, Runnable work) {}
 
     @BeforeEach
-    void open(@TempDir Path folder) {
+    void open() {
+        log = new WakingLog((node, work) -> handed.add(new Handed(node, work)));
+        storage = new TailLogStorage(folder.resolve("log"), new RaftStorage.Owner() {});
         LogManagerOptions options = new LogManagerOptions();
         options.setGroupId("g");
-        options.setLogStorage(new TailLogStorage(folder.resolve("log"), new RaftStorage.Owner() {}));
+        options.setLogStorage(storage);
         options.setConfigurationManager(new ConfigurationManager());
-        options.setFsmCaller(new FSMCallerImpl());
+        options.setFsmCaller(new FSMCallerImpl() {
+            @Override
+            public boolean onError(RaftException error) {
+                return errors.add(error);
+            }
+        });
         options.setNodeMetrics(new NodeMetrics(false));
         options.setRaftOptions(new RaftOptions());
         assertThat(log.init(options)).isTrue();
@@ -107,6 +122,23 @@ final class WakingLogTest {
             assertThat(handed.poll(10, TimeUnit.SECONDS)).isNotNull();
             assertThat(handed).isEmpty();
         }
+    }
+
+    /** JRaft looks whether it has the entry, and reads it only after it has given back its lock. */
+    @Test
+    void anEntryThatIsCutOffWhileItIsReadStopsNobody() throws InterruptedException {
+        append();
+        append();
+        assertThat(log.getLastLogIndex(true)).isEqualTo(2);
+        close();
+        open();
+
+        assertThat(storage.truncatePrefix(2)).isTrue();
+
+        assertThat(log.getEntry(1)).isNull();
+        assertThat(log.getTerm(1)).isZero();
+        assertThat(errors).isEmpty();
+        assertThat(log.getEntry(2)).isNotNull();
     }
 
     private long await(long lastIndexKnown, ThreadId replicator) {

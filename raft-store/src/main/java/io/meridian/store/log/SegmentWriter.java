@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Appends to one segment, with one synced write for all entries that come together. For one thread at a time.
+ * Appends to one segment, with one synced write for all entries that come together, or for each MiB of them. For one
+ * thread at a time.
  *
  * <p>A write that makes a file longer must also wait for the file system's journal. So zeros are written ahead of short
  * appends, which then change nothing but their own blocks. For long ones that would cost more than it saves.
