@@ -11,6 +11,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.router.topology.Consistency;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -319,7 +320,7 @@ final class Reads {
 
     /** Whether this node's replica is older than such a read allows, by more than so long. */
     static boolean isTooOld(GroupRoute from, Consistency at, long byMillis) {
-        // Other levels need no clock.
+        // Only this level asks how old the replica is before it reads.
         return at.isBounded() && !at.allows(from.replica().stalenessMillis() - byMillis);
     }
 
@@ -351,11 +352,21 @@ final class Reads {
         }
         var _ = session.home()
                 .replica()
-                .read(session.databaseId(), session.client().selected(), view -> {
-                    view.fetchAhead(keys);
-                    return Reply.OK;
-                });
+                .read(session.databaseId(), session.client().selected(), new Fetch(keys));
         return true;
+    }
+
+    private record Fetch(Iterator<Bytes> keys) implements Query {
+        @Override
+        public boolean isShort() {
+            return true;
+        }
+
+        @Override
+        public Reply on(KeyspaceView view) {
+            view.fetchAhead(keys);
+            return Reply.OK;
+        }
     }
 
     /**

@@ -156,7 +156,7 @@ public abstract sealed class Command {
     public interface Query {
         Reply on(KeyspaceView keys);
 
-        /** Whether it gives up rather than take long: see {@link KeyspaceView#mustBeShort}. */
+        /** Whether it never takes long, as after {@link KeyspaceView#mustBeShort}; known before its view is made. */
         default boolean isShort() {
             return false;
         }
