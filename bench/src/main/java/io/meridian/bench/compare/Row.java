@@ -36,7 +36,7 @@ enum Row {
     SET_FAR(
             "set-far",
             "SET, 50 connections in a region that is 76 ms away, there and back, p50",
-            Claim.within(Load.SET_FAR.of(MERIDIAN), 100, 88)),
+            Claim.within(Load.SET_FAR.of(MERIDIAN), 92, 82)),
     GET_LINEARIZABLE(
             "get-linearizable",
             "linearizable GET, 50 connections",

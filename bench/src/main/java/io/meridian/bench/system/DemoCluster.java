@@ -15,8 +15,9 @@ import java.util.Map;
 public final class DemoCluster implements AutoCloseable {
     private static final int REGIONS = 3;
     private static final int NODES = 3;
-    // The number of ports in a row: node j of region i listens 10 * i + j above the first one.
-    private static final int PORTS = 10 * REGIONS;
+    // Node j of region i listens REGION_PORTS * i + j above the first port.
+    private static final int REGION_PORTS = 10;
+    private static final int PORTS = REGION_PORTS * REGIONS;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -61,7 +62,7 @@ public final class DemoCluster implements AutoCloseable {
         try {
             for (int region = 0; region < REGIONS; region++) {
                 for (int node = 0; node < NODES; node++) {
-                    int port = resp + 10 * region + node;
+                    int port = resp + REGION_PORTS * region + node;
                     Await.until("the demo on port " + port, PATIENCE, () -> {
                         demo.process.requireAlive();
                         return answers(port);
@@ -89,7 +90,7 @@ public final class DemoCluster implements AutoCloseable {
 
     /** A node of eu-west, 76 ms there and back from the home of the database that it opens without a token. */
     public Target secondRegion() {
-        return Target.open(firstPort + 10);
+        return Target.open(firstPort + REGION_PORTS);
     }
 
     public long pid() {
