@@ -117,6 +117,10 @@ final class Executor {
         @Override
         void brings(Spec spec, long bytes, int words) {
             keys.room().fillsOnlyFreed(lacksMemory(spec, isFull));
+            if (spec.family() == Family.JSON && isFull && addsToOverdrawn(spec)) {
+                // A document may take many times as much as its text.
+                throw new CommandException(Errors.OUT_OF_MEMORY);
+            }
             // A message is counted where it is published.
             if (!spec.addsNothing() && !spec.has(Flag.COUNTS_LISTENERS)) {
                 keys.room().scriptTakes(bytes, words);

@@ -95,6 +95,7 @@ class EntryBoundsTest {
                 "redis.call('RPUSH','z',unpack(numbers))",
                 "redis.call('PFADD','z',unpack(numbers))",
                 "for\ti=1,129\tdo\tredis.call('ZADD','z',1,i)end",
+                "redis.call('JSON.SET','z','$','['..('1.5,'):rep(2000)..'1]')",
                 "redis.call('XADD','z','*','f','v')",
                 "redis.call('SETRANGE','z',50000,('x'):rep(50000))",
                 "redis.call('XGROUP','CREATE','z','g',0,'MKSTREAM')",
