@@ -19,6 +19,7 @@ final class RestErrors {
     static final String NEEDS_TLS = "ERR this port speaks TLS only: use https://";
     private static final String UNTAKEN = "too many long answers wait for this node's clients to take them";
     static final Reply.Failure TOO_MUCH_UNTAKEN = FailureKind.BUSY.failure(UNTAKEN);
+    private static final Reply.Failure SEVERAL_LOST = FailureKind.UNKNOWN.failure(UNTAKEN);
     static final String INVALID_IDEMPOTENCY_KEY =
             "ERR invalid Idempotency-Key: expected 1 to 255 visible ASCII characters";
     static final String WAITS =
@@ -92,7 +93,7 @@ final class RestErrors {
 
     /** In the place of an answer with a write in it; of several commands, some may have failed. */
     static Reply.Failure lostToUntaken(boolean isOneCommand) {
-        return (isOneCommand ? FailureKind.APPLIED : FailureKind.UNKNOWN).failure(UNTAKEN);
+        return isOneCommand ? FailureKind.APPLIED.failure(UNTAKEN) : SEVERAL_LOST;
     }
 
     static String notRun(long limit) {
@@ -144,7 +145,8 @@ final class RestErrors {
         if (failure.equals(Errors.OTHER_REQUEST)) {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
         }
-        if (failure.equals(Errors.REPLY_NOT_KEPT)) {
+        if (failure.equals(Errors.REPLY_NOT_KEPT) || failure.equals(SEVERAL_LOST)) {
+            // These have run, whatever they answered: nobody is to send them again.
             return HttpResponseStatus.BAD_REQUEST;
         }
         if (failure.equals(TOO_MANY_CONNECTIONS)) {

@@ -65,9 +65,9 @@ class IdleReadersTest {
         askAndDoNotRead("/getex/long");
 
         assertThat(http.ask("GET", "/getex/long", "").body()).startsWith("{\"error\":\"UNKNOWN applied, but too many");
-        assertThat(http.post("/pipeline", "[[\"GETEX\",\"long\"],[\"INCR\",\"long\"]]")
-                        .body())
-                .startsWith("{\"error\":\"UNKNOWN too many");
+        Answer several = http.post("/pipeline", "[[\"GETEX\",\"long\"],[\"INCR\",\"long\"]]");
+        assertThat(several.body()).startsWith("{\"error\":\"UNKNOWN too many");
+        assertThat(several.status()).as("not to be sent again").isEqualTo(400);
         assertThat(http.ask("GET", "/incr/n", "").body()).isEqualTo("{\"result\":1}");
     }
 
