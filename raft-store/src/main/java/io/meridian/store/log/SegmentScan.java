@@ -4,7 +4,10 @@ package io.meridian.store.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a segment's file when its log is opened: checks each entry, and finds where they end.
@@ -14,6 +17,7 @@ import java.util.zip.CRC32C;
  * found, the entry had been whole, and the disk has damaged it. Damage that reaches to the very end looks like a tear.
  */
 final class SegmentScan {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
     private static final int WINDOW_BYTES = 256 << 10;
 
     private final LogDisk disk;
@@ -48,7 +52,22 @@ final class SegmentScan {
             throw new IOException(disk.path(segment.name()) + " is damaged: entry " + (segment.lastIndex() + 1)
                     + ", at byte " + segment.bytes() + ", is not as it was written");
         }
+        if (isOpen && scan.hasBrokenEnd()) {
+            LOG.warn(
+                    "{}: entry {}, at byte {}, is not whole, and the log ends before it. A crash leaves that; without"
+                            + " one, check the disk",
+                    disk.path(segment.name()),
+                    segment.lastIndex() + 1,
+                    segment.bytes());
+        }
         return segment;
+    }
+
+    /** Whether anything but the zeros that were written ahead follows the last whole entry. */
+    private boolean hasBrokenEnd() throws IOException {
+        int length = Math.min(RecordHeader.BYTES, fileBytes - segment.bytes());
+        int at = show(segment.bytes(), length);
+        return IntStream.range(at, at + length).anyMatch(place -> window.get(place) != 0);
     }
 
     /** Notes the next entry in the segment; false where it is not whole. */

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.meridian.store.files.SmallDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** A log tells what a disk has damaged from what a loss of power has torn, and works on real files. */
 final class SegmentLogTest {
@@ -101,6 +106,29 @@ final class SegmentLogTest {
         log.append(List.of(record(4, 2, LENGTH)));
 
         assertThat(Records.all(open())).hasSize(4).endsWith(record(4, 2, LENGTH));
+    }
+
+    /** It may as well be the first sign of a failing disk. */
+    @Test
+    void aBrokenEndIsToldAndAWholeOneIsNot() throws IOException {
+        filled(3).close();
+        Logger scan = (Logger) LoggerFactory.getLogger(SegmentScan.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        scan.addAppender(lines);
+        scan.setLevel(Level.WARN);
+        try {
+            open().close();
+            assertThat(lines.list).isEmpty();
+
+            disk.bytes(segments().getFirst())[3 * STORED - 1] ^= 1;
+            open().close();
+
+            assertThat(lines.list).singleElement().asString().contains("entry 3, at byte " + 2 * STORED);
+        } finally {
+            scan.setLevel(null);
+            scan.detachAppender(lines);
+        }
     }
 
     /** Else a client could store a value with which a replica does not start after a loss of power. */
