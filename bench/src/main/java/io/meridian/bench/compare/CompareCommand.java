@@ -91,7 +91,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--own-cores",
             description = "Puts each node on a core of its own, and the load on the others, where there are four at"
-                    + " least. Redis and Valkey get the cores of all three nodes.")
+                    + " least; with fewer all share all. Redis and Valkey get the cores of all three nodes.")
     private boolean wantsOwnCores;
 
     @Option(
