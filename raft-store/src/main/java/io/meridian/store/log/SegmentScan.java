@@ -63,7 +63,7 @@ final class SegmentScan {
         return segment;
     }
 
-    /** Whether anything but the zeros that were written ahead follows the last whole entry. */
+    /** Whether the place of the next header has other bytes than the zeros that were written ahead. */
     private boolean hasBrokenEnd() throws IOException {
         int length = Math.min(RecordHeader.BYTES, fileBytes - segment.bytes());
         int at = show(segment.bytes(), length);
