@@ -92,7 +92,7 @@ final class ClientQuota {
      * see who takes everything, and those that begin or leave a transaction, which would else be another one.
      */
     private static boolean isFree(Spec command) {
-        return command.family() == Family.CONNECTION || command.has(Flag.ALLOW_BUSY) || command.has(Flag.TELLS_OF_NODE);
+        return command.family() == Family.CONNECTION || command.has(Flag.ALLOW_BUSY) || command.has(Flag.DIAGNOSES);
     }
 
     private boolean isBeforeTurn(DatabaseQuota all) {

@@ -172,7 +172,7 @@ final class Login implements Session.Authentication, Multi.Guard {
     }
 
     private static boolean runsWithoutUsers(Spec command) {
-        return command.has(Flag.NO_AUTH) || command.has(Flag.TELLS_OF_NODE);
+        return command.has(Flag.NO_AUTH) || command.has(Flag.DIAGNOSES);
     }
 
     /** Refuses a command that the session may not run. */

@@ -135,6 +135,19 @@ final class EarlyLoginTest {
         assertThat(client.replies).containsExactly(Reply.PONG);
     }
 
+    /** Jedis and redis-py send these first: an operator's script would wait for them, and never come to its INFO. */
+    @Test
+    void whatALibrarySendsWhenItConnectsIsAnsweredBeforeThat() {
+        replica.serve(false);
+        Client client = new Client(start());
+
+        client.send("AUTH default " + LoneNode.TOKEN);
+        client.send("CLIENT SETINFO LIB-NAME jedis");
+        client.send("CLIENT SETNAME watchdog");
+
+        assertThat(client.replies).containsExactly(Reply.OK, Reply.OK, Reply.OK);
+    }
+
     /** A node that has lost its disk has no replica that could, until an operator has helped. */
     @Test
     void theLeaderTellsWhoMayComeInWhileThisNodesReplicaCannot() {

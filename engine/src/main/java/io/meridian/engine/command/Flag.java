@@ -56,8 +56,11 @@ public enum Flag {
     TAKES_SCRIPT,
     /** Tells of users, or changes them: the configuration's users go with it. */
     KNOWS_USERS,
-    /** Tells how the node is, and nothing of clients: also while the node does not know who may come in. */
-    TELLS_OF_NODE,
+    /**
+     * Is needed to find out how the node is, and tells nothing of data or other clients: so it is answered also while
+     * the node does not know who may come in. That includes what a client's library sends by itself when it connects.
+     */
+    DIAGNOSES,
     /** Its key gets an element, unless it is refused: a client that waits for that tries right behind it. */
     BRINGS_ELEMENTS,
     /** A write that can only make the data smaller, though the flags of its keys do not say so, or it names none. */

@@ -4,6 +4,7 @@ package io.meridian.engine.family.connection;
 import static io.meridian.engine.command.Family.CONNECTION;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.ALLOW_BUSY;
+import static io.meridian.engine.command.Flag.DIAGNOSES;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.Flag.LOADING;
 import static io.meridian.engine.command.Flag.NEEDS_CONNECTION;
@@ -13,7 +14,6 @@ import static io.meridian.engine.command.Flag.RUNS_IN_MULTI;
 import static io.meridian.engine.command.Flag.SECRETS;
 import static io.meridian.engine.command.Flag.SELECTS;
 import static io.meridian.engine.command.Flag.STALE;
-import static io.meridian.engine.command.Flag.TELLS_OF_NODE;
 import static io.meridian.engine.command.Flag.UNORDERED;
 import static io.meridian.engine.command.Flag.WHILE_SUBSCRIBED;
 
@@ -54,12 +54,12 @@ public final class ConnectionCommands {
     };
     private static final Flag[] SELECT = {NEEDS_CONNECTION, LOADING, STALE, FAST, SELECTS, UNORDERED};
     private static final Flag[] CLIENT = {NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE};
-    private static final Flag[] CLIENT_NAMES = {NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, UNORDERED};
+    private static final Flag[] CLIENT_NAMES = {NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, UNORDERED, DIAGNOSES};
     private static final Flag[] CLIENT_ADMIN = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, LOADING, STALE};
 
     public static final List<Command> ALL = List.of(
             CONNECTION.local(
-                    "PING", -1, "1.0.0", ConnectionCommands::ping, FAST, UNORDERED, WHILE_SUBSCRIBED, TELLS_OF_NODE),
+                    "PING", -1, "1.0.0", ConnectionCommands::ping, FAST, UNORDERED, WHILE_SUBSCRIBED, DIAGNOSES),
             CONNECTION.local("ECHO", 2, "1.0.0", ConnectionCommands::echo, LOADING, STALE, FAST, UNORDERED),
             CONNECTION.local("HELLO", -1, "6.0.0", ConnectionCommands::hello, HANDSHAKE),
             CONNECTION.local("AUTH", -2, "1.0.0", ConnectionCommands::auth, HANDSHAKE),

@@ -3,6 +3,7 @@ package io.meridian.engine.family.connection;
 
 import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
+import static io.meridian.engine.command.Flag.DIAGNOSES;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.Flag.FROM_NODES;
 import static io.meridian.engine.command.Flag.LOADING;
@@ -10,7 +11,6 @@ import static io.meridian.engine.command.Flag.NEEDS_CONNECTION;
 import static io.meridian.engine.command.Flag.NOSCRIPT;
 import static io.meridian.engine.command.Flag.NO_MULTI;
 import static io.meridian.engine.command.Flag.STALE;
-import static io.meridian.engine.command.Flag.TELLS_OF_NODE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -40,7 +40,7 @@ public final class MeridianCommands {
 
     private static final Flag[] AT_ONCE = {NEEDS_CONNECTION, NOSCRIPT, STALE, FAST};
     private static final Flag[] LATER = {NEEDS_CONNECTION, NOSCRIPT, NO_MULTI};
-    private static final Flag[] DIGEST = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI, TELLS_OF_NODE};
+    private static final Flag[] DIGEST = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI, DIAGNOSES};
     private static final Flag[] USERS = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI};
 
     private static final Flag[] USED = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, STALE};

@@ -5,12 +5,12 @@ import static io.meridian.engine.command.Family.SERVER;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.BLOCKING;
 import static io.meridian.engine.command.Flag.DANGEROUS;
+import static io.meridian.engine.command.Flag.DIAGNOSES;
 import static io.meridian.engine.command.Flag.FAST;
 import static io.meridian.engine.command.Flag.LOADING;
 import static io.meridian.engine.command.Flag.NOSCRIPT;
 import static io.meridian.engine.command.Flag.SECRETS;
 import static io.meridian.engine.command.Flag.STALE;
-import static io.meridian.engine.command.Flag.TELLS_OF_NODE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -39,7 +39,7 @@ public final class ServerCommands {
     private static final Flag[] CONFIG_SET = {ADMIN, NOSCRIPT, LOADING, STALE, SECRETS};
 
     public static final List<Command> ALL = List.of(
-            SERVER.local("INFO", -1, "1.0.0", ServerCommands::info, LOADING, STALE, DANGEROUS, TELLS_OF_NODE),
+            SERVER.local("INFO", -1, "1.0.0", ServerCommands::info, LOADING, STALE, DANGEROUS, DIAGNOSES),
             SERVER.local("TIME", 1, "2.6.0", _ -> new Time(), LOADING, STALE, FAST),
             SERVER.local("ROLE", 1, "2.8.12", _ -> _ -> role(), NOSCRIPT, LOADING, STALE, FAST),
             SERVER.local("WAIT", 3, "3.0.0", ServerCommands::waitForRegions, BLOCKING),
