@@ -39,6 +39,17 @@ class UsersTest {
     }
 
     @Test
+    void theArgumentOfAnOptionOfSortIsNoOption() {
+        try (RawClient owner = resp.login()) {
+            rules(owner, "bob on >pw ~a* ~get +@all");
+            try (RawClient bob = login("main/bob", "pw")) {
+                assertThat(ask(bob, "SORT a BY get STORE get ALPHA")).isEqualTo(":0");
+                assertThat(ask(bob, "SORT a BY by GET x* STORE get")).startsWith("-");
+            }
+        }
+    }
+
+    @Test
     void aUserMayDoWhatItsRulesSay() {
         try (RawClient owner = resp.login()) {
             rules(owner, "bob on >pw ~a* %R~r* +@all -@dangerous -getset");

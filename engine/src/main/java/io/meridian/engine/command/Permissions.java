@@ -212,6 +212,9 @@ public final class Permissions {
                 if (isBy || args.isWord(i, "GET")) {
                     return Optional.of(isBy ? "BY" : "GET");
                 }
+                if (args.isWord(i, "BY") || args.isWord(i, "STORE")) {
+                    i++; // its argument is no option, whatever it is called
+                }
             }
         }
         return Optional.empty();
