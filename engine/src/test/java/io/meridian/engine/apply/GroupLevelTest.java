@@ -10,6 +10,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUser;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.GroupLevels;
 import io.meridian.engine.entry.Bundle;
@@ -20,6 +22,7 @@ import io.meridian.engine.testing.Bundles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +56,21 @@ class GroupLevelTest {
         apply(newer, entries.level(NextVersion.LEVEL, "99.1.0"));
         assertThat(apply(newer, entries.entry(10, entries.bundle("GETSET other v"))))
                 .containsExactly(new Reply.Bulk(Bytes.EMPTY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT k v", "GETSET k v LOUD"})
+    void aDryRunKnowsOnlyWhatTheLevelHas(String line) {
+        Args dryRun = Args.of(("ACL DRYRUN bob " + line).split(" "));
+        dryRun.attach(AclUsers.encoded(Map.of(Bytes.of("bob"), AclUser.NEW)));
+        Bundle bundle = new Bundle(5, 1);
+        bundle.transaction(0, new Transaction(List.of(), List.of(new Transaction.Queued(0, dryRun))), false);
+        Bytes entry = entries.entry(10, bundle);
+
+        assertThat(apply(newer, entry))
+                .isEqualTo(apply(older, entry))
+                .asString()
+                .doesNotContain("User 'bob'");
     }
 
     @Test

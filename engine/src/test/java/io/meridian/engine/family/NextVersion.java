@@ -13,6 +13,7 @@ import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.GroupLevels;
+import io.meridian.engine.family.acl.AclCommands;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.value.StringValue;
 import java.util.ArrayList;
@@ -36,8 +37,12 @@ public final class NextVersion {
 
     private static CommandTable table() {
         List<Command> rows = new ArrayList<>(AllCommands.TABLE.commands().stream()
-                .filter(command -> !command.spec().name().equals("GETSET"))
+                .filter(command -> !command.spec().name().equals("GETSET") && !isDryRun(command))
                 .toList());
+        // It looks commands up, and is to find this version's.
+        AclCommands.of(() -> NextVersion.TABLE, _ -> true).stream()
+                .filter(NextVersion::isDryRun)
+                .forEach(rows::add);
         rows.add(
                 STRING.write("GETSET", -3, key(1), "1.0.0", NextVersion::getset).fixedBelow(LEVEL));
         rows.add(STRING.write("PUT", 3, key(1), "99.0.0", NextVersion::put).atLevel(LEVEL));
@@ -45,6 +50,10 @@ public final class NextVersion {
         List<String> versions = new ArrayList<>(GroupLevels.KNOWN.versions());
         versions.add("99.1.0");
         return new CommandTable(rows, new GroupLevels(versions), AllCommands.VALUES);
+    }
+
+    private static boolean isDryRun(Command command) {
+        return command.spec().name().equals("ACL|DRYRUN");
     }
 
     private static Mutation put(Args args) {

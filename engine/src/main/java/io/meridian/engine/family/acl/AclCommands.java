@@ -210,9 +210,11 @@ public final class AclCommands {
                     .orElseThrow(() -> new CommandException(Errors.quoting("ERR User '", name, "' not found")));
             Command command = table.get()
                     .find(line)
+                    // In a transaction every replica answers this, and one of an earlier version must say the same.
+                    .filter(known -> known.spec().groupLevel() <= keys.groupLevel())
                     .orElseThrow(() ->
                             new CommandException(Errors.quoting("ERR Command '", line.bytesAt(0), "' not found")));
-            if (!command.spec().accepts(line.count())) {
+            if (!command.spec().accepts(line.count(), keys.groupLevel())) {
                 throw new CommandException(Errors.wrongArity(command.spec().name()));
             }
             return table.get()
