@@ -107,9 +107,17 @@ public final class RouterSession implements Session {
         return isTaken;
     }
 
+    /**
+     * Whether another command would be looked at: not behind one that waits, maybe for hours. If not, {@link
+     * Connection#resume} is called once it would.
+     */
+    public boolean takesNext() {
+        return !(order.takesNone() || blocked.isAny()) || stall();
+    }
+
     private boolean offer(Args line, ReplySink to) {
-        if (order.takesNone() || blocked.isAny()) {
-            return stall();
+        if (!takesNext()) {
+            return false;
         }
         if (turn != lane.turn()) {
             turn = lane.turn();
@@ -333,7 +341,7 @@ public final class RouterSession implements Session {
      * its commands wait together for no longer than a request may take.
      */
     public void beginRequest() {
-        // Nothing that was noted once for the commands of the request before holds for these.
+        // The time and the replica's state are looked at once for a batch of commands: a new request is a new batch.
         lane.readEnded();
         promises.beginRequest();
         waits.beginRequest();

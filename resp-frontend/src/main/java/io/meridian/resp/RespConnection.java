@@ -71,7 +71,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         PAUSED,
         /** No command is taken until the other connections of the loop had their turn. */
         YIELDING,
-        /** No command is taken until the node has room for the long one that has begun to come. */
+        /**
+         * No command is taken until the node has room for the long one that has begun to come. Behind a command that
+         * waits, the room is not asked for before {@link #resume}.
+         */
         CROWDED,
         /**
          * No command is taken any more: input is dropped, and the connection closes once the replies so far are
@@ -184,6 +187,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
                     }
                 } else {
                     input.putBack();
+                    if (!Objects.requireNonNull(session).takesNext()) {
+                        releaseRoomOfTaken();
+                    }
                     pause();
                 }
             }
@@ -207,18 +213,25 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Asks for room for the transaction that is being queued, and for the command that has begun to come. */
     private void askForRoom() {
-        long queuedBytes = Objects.requireNonNull(session).queuedBytes();
-        if (hasTaken && queuedBytes == 0) {
-            // A client that sends one long command after the other has no right to go before others.
-            room.release();
-        }
-        hasTaken = false;
-        if (!room.ask(queuedBytes + input.neededBytes())) {
+        RouterSession open = Objects.requireNonNull(session);
+        releaseRoomOfTaken();
+        long bytes = open.queuedBytes() + input.neededBytes();
+        // The room would be held for as long as BLPOP waits, and others may need it to push what that waits for.
+        boolean isTooEarly = bytes > RequestRoom.SHORT_BYTES_MAX && room.isEmpty() && !open.takesNext();
+        if (isTooEarly || !room.ask(bytes)) {
             stage = Stage.CROWDED;
             readOrNot();
         } else if (!room.isEmpty()) {
             output().watch();
         }
+    }
+
+    /** A client that sends one long command after the other has no right to go before others. */
+    private void releaseRoomOfTaken() {
+        if (hasTaken && Objects.requireNonNull(session).queuedBytes() == 0) {
+            room.release();
+        }
+        hasTaken = false;
     }
 
     /** Called on any thread. */
@@ -311,7 +324,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Whether the client holds room that others wait for, and it is its turn to do something. */
     boolean isInTheWay() {
-        return room.isInTheWay() && (stage == Stage.OPEN || output().isBlocked());
+        return room.isInTheWay()
+                && (stage == Stage.OPEN
+                        || output().isBlocked()
+                        || Objects.requireNonNull(session).isBlocked());
     }
 
     /** Whether the client holds room that others may come to wait for. */
@@ -328,7 +344,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     @Override
     public void resume() {
         ChannelHandlerContext open = context;
-        if (open != null && (stage == Stage.PAUSED || output().isBlocked())) {
+        if (open != null && stage == Stage.CROWDED && room.isEmpty()) {
+            open.executor().execute(() -> proceed(open, Stage.CROWDED));
+        } else if (open != null && (stage == Stage.PAUSED || output().isBlocked())) {
             open.executor().execute(() -> goOn(open));
         }
     }

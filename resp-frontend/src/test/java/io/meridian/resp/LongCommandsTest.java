@@ -97,6 +97,36 @@ class LongCommandsTest {
     }
 
     @Test
+    void aLongCommandBehindOneThatWaitsTakesNoRoomUntilItsTurn() {
+        SlowChannel worker = connect();
+        send(worker, "BLPOP q 0\r\n" + SET + "STRLEN k\r\n");
+        assertThat(heldBytes()).isZero();
+
+        SlowChannel producer = connect();
+        send(producer, "*3\r\n$5\r\nRPUSH\r\n$1\r\nq\r\n$" + LENGTH + "\r\n" + VALUE + "\r\n");
+
+        isAnswered(producer, ":1\r\n");
+        isAnswered(worker, "+OK\r\n:" + LENGTH + "\r\n");
+        end(worker, producer);
+    }
+
+    @Test
+    void aLongTransactionBeforeACommandThatWaitsKeepsNoRoom() {
+        SlowChannel worker = connect();
+        send(worker, "MULTI\r\n" + SET);
+        send(worker, "EXEC\r\nBLPOP q 0\r\nPING\r\n");
+        isAnswered(worker, "*1\r\n+OK\r\n");
+        assertThat(heldBytes()).isZero();
+
+        SlowChannel other = connect();
+        send(other, SET + "RPUSH q job\r\n");
+
+        isAnswered(other, "+OK\r\n:1\r\n");
+        isAnswered(worker, "job\r\n+PONG\r\n");
+        end(worker, other);
+    }
+
+    @Test
     void whoFallsSilentInACommandIsCutOnceOthersWait() {
         SlowChannel silent = connect();
         send(silent, HALF);
