@@ -129,7 +129,7 @@ final class Transactions implements Session.Transacting {
         return (multi == null ? 0 : multi.memory()) + watched.memory();
     }
 
-    /** Whether an EXEC may keep what it reads with until it is answered; if not, the session goes on once it may. */
+    /** Whether there is room to hold this EXEC's commands while it waits; if not, the session goes on once there is. */
     boolean mayWait() {
         return hasWrites() || memory() <= RequestRoom.SHORT_BYTES_MAX || reads.haveRoom(login.home());
     }
@@ -258,7 +258,7 @@ final class Transactions implements Session.Transacting {
             answer.run();
         };
         int bytes = queued.bytes() + kept.bytes;
-        // As it goes to the group, and as the answers are put together from it.
+        // Counts both copies: the encoded transaction that goes to the group, and the queue kept for the answers.
         long heapBytes = bytes + queued.memory() + kept.memory();
         if (queued.hasWrites()) {
             writes.send(transaction, queued, bytes, heapBytes, sink);

@@ -29,7 +29,10 @@ final class Waits {
 
     /** Something that is waited for, with its timers and questions to other nodes. */
     interface Wait {
-        /** Ends the wait, because nobody is there any more for the answer: nothing is asked, and nothing kept. */
+        /**
+         * Ends the wait, because nobody is there any more for the answer: nothing is asked, and nothing kept. What
+         * the session owes to others, whatever the answer, is still done.
+         */
         void cancel();
 
         /** Answers now, because the node stops, where a client may have asked to wait for hours. */
