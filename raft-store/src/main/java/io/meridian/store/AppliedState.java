@@ -547,6 +547,7 @@ final class AppliedState {
             GroupState none = new GroupState(commands);
             none.replace(state);
             state = none;
+            memoryBytes = 0; // else it would count for good where the load fails
             isLoading = true;
         } finally {
             lock.unlockWrite(stamp);

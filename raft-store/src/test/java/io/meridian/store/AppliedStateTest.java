@@ -71,6 +71,23 @@ final class AppliedStateTest {
         };
     }
 
+    /** The load may fail, and the node's other groups go on. */
+    @Test
+    void whatWasLetGoOfCountsNoLonger() {
+        EntryWriter entries = new EntryWriter();
+        entries.begin(1, 1);
+        entries.add(new Section.Genesis(1, 1));
+        Bundle bundle = new Bundle(1, 1);
+        Bundles.write(bundle, 0, 0, Args.of("SET", "k", "v"));
+        entries.add(bundle);
+        state.apply(1, entries.finish(), List.of());
+        assertThat(state.memoryBytes()).isPositive();
+
+        state.letGo();
+
+        assertThat(state.memoryBytes()).isZero();
+    }
+
     private String read() {
         return state.read(group -> {
             KeyspaceView keys = group.view(0, 0, 1, 1);
