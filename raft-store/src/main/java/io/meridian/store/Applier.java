@@ -146,7 +146,7 @@ final class Applier extends StateMachineAdapter {
         Effects.Taken effects = state.apply(index, entry, proposal == null ? List.of() : proposal.bundles);
         counters.entries.increment();
         counters.entryBytes.add(entry.length());
-        sinceSnapshot.add(entry.length(), THREADS.getCurrentThreadCpuTime() - begunNanos);
+        sinceSnapshot.add(entry.length(), THREADS.getCurrentThreadCpuTime() - begunNanos, state.memoryBytes());
         return effects;
     }
 
@@ -214,7 +214,7 @@ final class Applier extends StateMachineAdapter {
             done.run(new Status(RaftError.ECANCELED, "%s", failure));
             return;
         }
-        SinceSnapshot.Counted before = sinceSnapshot.reset();
+        SinceSnapshot.Counted before = sinceSnapshot.reset(state.memoryBytes());
         bytesInSnapshot = before.bytes();
         Closure saved = status -> {
             if (!status.isOk()) {
@@ -269,7 +269,7 @@ final class Applier extends StateMachineAdapter {
             return false;
         }
         state.replace(loaded, meta.getLastIncludedIndex());
-        var _ = sinceSnapshot.reset();
+        var _ = sinceSnapshot.reset(state.memoryBytes());
         effectListeners.missed();
         waiters.reached(meta.getLastIncludedIndex());
         return true;

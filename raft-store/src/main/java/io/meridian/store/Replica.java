@@ -508,9 +508,9 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     }
 
     /** Does the regular work that waits for the disk, and starts the replica when it may take part. For one thread. */
-    void diskTick() {
+    void diskTick(long shrunkBytesMax) {
         if (raft.isStarted()) {
-            upkeep.diskTick();
+            upkeep.diskTick(shrunkBytesMax);
             return;
         }
         introductions.note();
@@ -521,6 +521,11 @@ public final class Replica implements io.meridian.engine.entry.Replica {
                 applier.stop(String.valueOf(unusable.getMessage()));
             }
         }
+    }
+
+    /** See {@link SinceSnapshot#peakBytes}. */
+    long peakBytes() {
+        return applier.sinceSnapshot().peakBytes();
     }
 
     /** For how long the replica has waited for one write to the disk; 0 for not at all. */

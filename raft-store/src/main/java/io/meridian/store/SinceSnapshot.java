@@ -16,12 +16,18 @@ final class SinceSnapshot {
 
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong nanos = new AtomicLong();
+    private final AtomicLong peakBytes = new AtomicLong();
 
     /** What was counted before a snapshot began. */
-    record Counted(long bytes, long nanos) {}
+    record Counted(long bytes, long nanos, long peakBytes) {}
 
-    /** Counts an entry of so many bytes that took so much time of a processor to apply. */
-    void add(long entryBytes, long entryNanos) {
+    /**
+     * Counts an entry of so many bytes that took so much time of a processor to apply.
+     *
+     * @param memoryBytes what the state takes behind it
+     */
+    void add(long entryBytes, long entryNanos, long memoryBytes) {
+        peakBytes.accumulateAndGet(memoryBytes, Math::max);
         bytes.addAndGet(entryBytes);
         nanos.addAndGet(entryNanos);
     }
@@ -35,13 +41,18 @@ final class SinceSnapshot {
         return nanos.get() / 1_000 * BYTES_PER_MICRO;
     }
 
-    /** Begins to count anew, and tells what there was. */
-    Counted reset() {
-        return new Counted(bytes.getAndSet(0), nanos.getAndSet(0));
+    /** The most memory that the state took from the snapshot on: a start needs as much again on its way. */
+    long peakBytes() {
+        return peakBytes.get();
+    }
+
+    /** Begins to count anew from a state that takes so much memory, and tells what there was. */
+    Counted reset(long memoryBytes) {
+        return new Counted(bytes.getAndSet(0), nanos.getAndSet(0), peakBytes.getAndSet(memoryBytes));
     }
 
     /** Counts again what a failed snapshot has not saved. */
     void restore(Counted before) {
-        add(before.bytes, before.nanos);
+        add(before.bytes, before.nanos, before.peakBytes);
     }
 }

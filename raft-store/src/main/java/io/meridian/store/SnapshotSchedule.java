@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.memory.MemoryRoom;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,8 +71,12 @@ final class SnapshotSchedule {
         this.raft = raft;
     }
 
-    /** Begins a snapshot if one is due, and makes room on a disk that is low; waits for that. For one thread. */
-    void tick(boolean isLeading) {
+    /**
+     * Begins a snapshot if one is due, and makes room on a disk that is low; waits for that. For one thread.
+     *
+     * @param shrunkBytesMax see {@link MemoryRoom#shrunkBytesMax}
+     */
+    void tick(boolean isLeading, long shrunkBytesMax) {
         others.tick();
         if (isLeading) {
             long newest = folder.newestSnapshot();
@@ -89,22 +94,27 @@ final class SnapshotSchedule {
             keptBytes = 0;
             raft.cutLog();
         }
-        if (isDue() && !(isLogNeeded && mayKeepMore())) {
+        // That this node can start again goes before the log that another one needs.
+        boolean hasShrunk = applier.sinceSnapshot().peakBytes() - state.memoryBytes() > shrunkBytesMax;
+        if (mayBegin() && (hasShrunk || (isDue() && !(isLogNeeded && mayKeepMore())))) {
             begin(_ -> {});
         }
     }
 
-    private boolean isDue() {
-        long bytes = applier.sinceSnapshot().bytes();
-        long sinceMillis = (System.nanoTime() - begunNanos) / 1_000_000;
+    private boolean mayBegin() {
         // A failed snapshot is tried again after 30 s, unless much was removed since. Else there is at most one a
         // second, or no pause where the disk is short of space.
         boolean mayFailAgain = hasFailed && state.memoryBytes() >= failedBytes / 2;
         long pauseMillis = mayFailAgain ? 30_000 : disk.isShort() && !lacksRoom ? 0 : 1_000;
-        return state.failure() == null
-                && !isSaving.get()
-                && sinceMillis > pauseMillis
-                && (isWorthIt(bytes, sinceMillis) || wouldMakeRoom());
+        return state.failure() == null && !state.isLoading() && !isSaving.get() && sinceMillis() > pauseMillis;
+    }
+
+    private long sinceMillis() {
+        return (System.nanoTime() - begunNanos) / 1_000_000;
+    }
+
+    private boolean isDue() {
+        return isWorthIt(applier.sinceSnapshot().bytes(), sinceMillis()) || wouldMakeRoom();
     }
 
     private boolean isWorthIt(long bytes, long sinceMillis) {

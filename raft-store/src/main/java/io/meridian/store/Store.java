@@ -450,8 +450,10 @@ public final class Store implements AutoCloseable {
 
     /** Does the regular work that waits for the disk. */
     private void diskTick() {
+        long peaks = replicas.values().stream().mapToLong(Replica::peakBytes).sum();
+        long shrunkBytesMax = room.shrunkBytesMax(peaks, replicas.size());
         for (Replica replica : replicas.values()) {
-            Callbacks.run(replica::diskTick);
+            Callbacks.run(() -> replica.diskTick(shrunkBytesMax));
         }
         try {
             // What is noted is also asked of other nodes by then.

@@ -103,8 +103,8 @@ final class Upkeep {
     }
 
     /** Begins a snapshot that is due, and notes what the replica must know when it is opened again. For one thread. */
-    void diskTick() {
-        snapshots.tick(batcher.isLeading());
+    void diskTick(long shrunkBytesMax) {
+        snapshots.tick(batcher.isLeading(), shrunkBytesMax);
         try {
             folder.noteStarted();
             noteFloor();

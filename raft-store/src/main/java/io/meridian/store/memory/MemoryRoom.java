@@ -25,6 +25,9 @@ public final class MemoryRoom {
     /** The part of its limit beyond it that commands may take which Redis lets through when memory is full. */
     private static final int OVERDRAWN_PART = 4;
 
+    /** The part of its limit beyond it that a node may need on its way through the logs at a start. */
+    private static final int REPLAY_PART = 16;
+
     /** More than any heap, and small enough that a few of them add up without overflow. */
     private static final long BYTES_MAX = 1L << 60;
 
@@ -116,6 +119,22 @@ public final class MemoryRoom {
     public boolean isOverdrawn(int database, long usedByIt) {
         long limit = rules.bytesMaxOf(database);
         return usedByIt - limit > limit / OVERDRAWN_PART;
+    }
+
+    /**
+     * By how many bytes a group's state may be below its peak before it must save a snapshot. A start takes each group
+     * through its peak again, all at the same time: where one was emptied and another has taken its room since, the
+     * node would run out of memory at every start.
+     *
+     * @param peaks the sum of the most that each group took from its last snapshot on
+     * @param groups how many there are on this node
+     * @return {@link Long#MAX_VALUE} while all peaks together have room
+     */
+    public long shrunkBytesMax(long peaks, int groups) {
+        long allowed = Math.max(Math.min(rules.bytesMax(), BYTES_MAX), used.getAsLong());
+        long beyond = allowed / REPLAY_PART;
+        // Then one group at least is below its peak by more than this.
+        return peaks - allowed > beyond ? beyond / Math.max(1, groups) : Long.MAX_VALUE;
     }
 
     /** Bytes that a database may take for a moment beyond its limit. */
