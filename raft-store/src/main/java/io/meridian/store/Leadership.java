@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.Timekeeper;
@@ -61,6 +62,22 @@ final class Leadership implements Applier.Listener {
     /** The node that leads, empty for none known. */
     String leader() {
         return leader;
+    }
+
+    /**
+     * The node that was elected, empty for none known. {@link #leader} learns of it only behind all entries that wait
+     * to be applied, after a start for many seconds: the elected node would hear no clock but its own meanwhile.
+     */
+    String elected() {
+        if (!raft.isStarted() || state.failure() != null) {
+            return leader;
+        }
+        try {
+            PeerId elected = raft.get().getLeaderId();
+            return elected == null ? "" : RaftSettings.nodeOf(elected);
+        } catch (IllegalStateException noAnswer) {
+            return leader;
+        }
     }
 
     /** Calls the listener, on any thread, when the leader or what is known of it has changed. */

@@ -12,6 +12,7 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's node, but one that answers soon or not at all, so that threads which many replicas share can ask it.
@@ -102,6 +103,13 @@ class PromptNode extends NodeImpl {
     public Configuration getCurrentConf() {
         try (Held _ = hold(readLock)) {
             return super.getCurrentConf();
+        }
+    }
+
+    @Override
+    public @Nullable PeerId getLeaderId() {
+        try (Held _ = hold(readLock)) {
+            return super.getLeaderId();
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -44,9 +43,9 @@ final class StalenessProbe implements AutoCloseable {
     void ask() {
         Map<String, List<Replica>> ledBy = new HashMap<>();
         for (Replica replica : replicas.values()) {
-            Optional<String> leader = replica.leader();
-            if (leader.isPresent() && !leader.get().equals(self.node())) {
-                ledBy.computeIfAbsent(leader.get(), _ -> new ArrayList<>()).add(replica);
+            String leader = replica.leadership().elected();
+            if (!leader.isEmpty() && !leader.equals(self.node())) {
+                ledBy.computeIfAbsent(leader, _ -> new ArrayList<>()).add(replica);
             }
         }
         // A node that leads nothing any more is not asked, and its stream not kept.

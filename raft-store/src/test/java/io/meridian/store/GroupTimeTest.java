@@ -5,6 +5,7 @@ import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.Task;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +55,36 @@ final class GroupTimeTest {
             cluster.stop("a");
             cluster.start("a");
             keysEndInTime(cluster);
+        }
+    }
+
+    /** As after a start with a long log. A leader that hears no clock but its own would believe that in the end. */
+    @Test
+    void aNewLeaderHearsTheClockOfAReplicaThatIsStillApplying() throws Exception {
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far"))) {
+            cluster.startAll();
+            cluster.lead("a");
+            client.run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            Replica busy = cluster.replica("far");
+            CompletableFuture<String> held = new CompletableFuture<>();
+            var _ = busy.whenChanged(0, 0, Bytes.of("k"), () -> {
+                held.complete(Thread.currentThread().getName());
+                goOn.join();
+            });
+            try {
+                client.run(cluster, "SET k w");
+                assertThat(TestClient.get(held)).startsWith("JRaft-FSMCaller");
+
+                cluster.lead("b");
+
+                Store leader = cluster.running("b").store();
+                long since = leader.clock().micros();
+                eventually("it is heard", () -> leader.wallClocks().of(List.of("far"), since).length == 2);
+            } finally {
+                goOn.complete(null);
+            }
         }
     }
 
