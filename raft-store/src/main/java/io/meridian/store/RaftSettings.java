@@ -46,6 +46,8 @@ final class RaftSettings {
         options.setSharedSnapshotTimer(true);
         options.setSharedTimerPool(true);
         options.setDisableCli(true);
+        // How many entries a new voter may lack. JRaft's 1,000 may be gigabytes; one that keeps up lacks a few.
+        options.setCatchupMargin(64);
         options.setRpcProcessorThreadPoolSize(6);
         // A 64 MiB entry to a far region takes seconds.
         options.setRpcDefaultTimeout(15_000);

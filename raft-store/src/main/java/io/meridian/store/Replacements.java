@@ -40,6 +40,8 @@ final class Replacements {
     private final RaftMember raft;
     private final BooleanSupplier isLeading;
     private final Map<String, Newcomer> newcomers = new ConcurrentHashMap<>();
+    // By node: what was committed when an operator first asked about its voter.
+    private final Map<String, Long> owed = new ConcurrentHashMap<>();
     private final AtomicBoolean isChanging = new AtomicBoolean();
     // Being added: not a voter yet, though JRaft counts it as one at once. If this leader dies, nobody else may know
     // it. So it stays here when the change fails, for as long as this node still takes itself for the leader.
@@ -90,6 +92,7 @@ final class Replacements {
     void tick() {
         if (!isLeading.getAsBoolean()) {
             joining = null;
+            owed.clear();
             return;
         }
         if (System.nanoTime() - triedNanos < PAUSE_NANOS) {
@@ -121,17 +124,24 @@ final class Replacements {
                     State.UNDER_WAY,
                     newcomer.map(this::progress).orElse("waits for node " + name + ", which does not answer")));
         } else if (newcomer.isPresent() && !newcomer.equals(voter)) {
+            owed.remove(name);
             answer.accept(remove(voter.get()));
         } else if (voter.get().equals(raft.get().getNodeId().getPeerId())) {
             answer.accept(tell(State.DONE, "node " + name + " votes"));
         } else {
-            raft.askTerm(voter.get(), ANSWER_MILLIS_MAX, term -> answer.accept(unlessAsked(name, term)));
+            raft.askTerm(voter.get(), ANSWER_MILLIS_MAX, term -> answer.accept(unlessAsked(name, voter.get(), term)));
         }
     }
 
     /** Answers for a node that has not asked to be let in, by the term that the group's voter there tells. */
-    private Replacement unlessAsked(String name, long term) {
+    private Replacement unlessAsked(String name, PeerId voter, long term) {
         if (term > 0) {
+            // Raft counts a voter that lacks few entries, however large they are. The operator may stop another node
+            // next, and writes would then wait for this one.
+            if (raft.acknowledgedIndex(voter) < owed.computeIfAbsent(name, _ -> raft.committedIndex())) {
+                return tell(State.UNDER_WAY, progress(voter));
+            }
+            owed.remove(name);
             return tell(State.DONE, "node " + name + " votes");
         }
         return term == 0

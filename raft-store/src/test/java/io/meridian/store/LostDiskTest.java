@@ -125,6 +125,31 @@ final class LostDiskTest {
         }
     }
 
+    /** Its operator may stop the next node then. */
+    @Test
+    void aReplacementIsDoneOnlyWhenTheNodeHasTheLog() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
+            cluster.startAll();
+            cluster.lead("a");
+            long index = 0;
+            for (int i = 0; i < 40; i++) {
+                index = new TestClient()
+                        .run(cluster, "SET k " + "v".repeat(1 << 20))
+                        .index();
+            }
+            cluster.stop("c");
+            deleteAll(cluster.directoryOf("c"));
+            cluster.delay((from, to) -> from.equals("c") || to.equals("c") ? 100_000_000 : 0);
+            Replica empty = cluster.start("c").replica();
+            awaitLockedOut(empty);
+
+            eventually("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
+
+            assertThat(empty.raft().getLastLogIndex()).isGreaterThanOrEqualTo(index);
+        }
+    }
+
     @Test
     void aVoterIsNotReplacedWhereItIsWholeOrTooFewOthersAreThere() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
