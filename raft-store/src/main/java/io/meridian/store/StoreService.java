@@ -143,7 +143,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         return answer.setMonotonicMicros(clock.micros()).build();
     }
 
-    /** One node's stream of questions; gRPC calls it from one thread at a time. */
+    /** One node's stream of questions; called on an event loop, so nothing here may wait. */
     private final class Asker implements StreamObserver<FreshnessQuestion> {
         private final StreamObserver<FreshnessAnswer> answers;
         private final Optional<String> caller = PeerGuard.caller();

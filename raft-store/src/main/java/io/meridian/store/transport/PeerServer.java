@@ -3,11 +3,13 @@ package io.meridian.store.transport;
 
 import io.grpc.BindableService;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.proto.RaftPeerGrpc;
+import io.meridian.proto.StorePeerGrpc;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
@@ -44,7 +46,7 @@ public final class PeerServer implements AutoCloseable {
      * @param self who this node is: calls whose hello does not fit it are refused
      * @param bind port 0 takes a free one
      * @param services Raft's, from {@link PeerTransport#service}, and others
-     * @param handlers runs the services other than Raft's, whose calls stay on the event loop
+     * @param handlers runs all calls but Raft's and the questions of freshness, which stay on the event loop
      * @param inboundMessageBytesMax a longer message ends its call; at least a Raft frame's
      */
     public record Settings(
@@ -109,9 +111,11 @@ public final class PeerServer implements AutoCloseable {
     private record Executors(PeerGuard guard, Executor handlers) implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
-            boolean isRaft =
-                    RaftPeerGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
-            return isRaft || guard.problemWith(call, metadata).isPresent() ? null : handlers;
+            MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+            // Questions of freshness wait for nothing, and compare clocks: behind forwarded writes they would be late.
+            boolean isPrompt = RaftPeerGrpc.SERVICE_NAME.equals(method.getServiceName())
+                    || method.equals(StorePeerGrpc.getFreshnessMethod());
+            return isPrompt || guard.problemWith(call, metadata).isPresent() ? null : handlers;
         }
     }
 }
