@@ -127,6 +127,22 @@ final class MemoryIT {
         }
     }
 
+    /** On its way to the log and the other nodes it is copied several times. */
+    @Test
+    void aTransactionIsRefusedThatASmallHeapCouldNotCarry() throws Exception {
+        try (ServerProcess node = start("");
+                Client client = client(node)) {
+            assertThat(client.run("MULTI")).isEqualTo("OK");
+            int queued = 0;
+            while (queued < 20 && set(client, 1).equals("QUEUED")) {
+                queued++;
+            }
+
+            assertThat(queued).as("values of 1 MiB in a 32nd of 512 MiB").isEqualTo(15);
+            assertThat(client.run("EXEC")).startsWith("-EXECABORT");
+        }
+    }
+
     /** Together they are longer than the heap. */
     @Test
     void allLongCommandsThatComeAtOnceAreAnswered() throws Exception {

@@ -28,7 +28,6 @@ import io.meridian.router.topology.HostPort;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.server.admin.Health;
-import io.meridian.server.config.Limits;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Membership;
@@ -357,8 +356,7 @@ public final class Serving implements AutoCloseable {
                         config.timeouts().request().toMillis(),
                         config.timeouts().sessionPatience().toMillis(),
                         config.limits().keyBytes(),
-                        // The log and other nodes get a transaction as one command, so it can be no larger than one.
-                        Math.min(config.limits().httpBodyBytes(), Limits.COMMAND_BYTES_MAX),
+                        config.limits().transactionBytes(Runtime.getRuntime().maxMemory(), shared.nodes()),
                         shared.heapBytes() / REQUEST_ROOM_SHARE),
                 config.topology(),
                 replicas,
