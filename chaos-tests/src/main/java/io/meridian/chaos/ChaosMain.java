@@ -117,7 +117,7 @@ public final class ChaosMain implements Callable<Integer> {
                 Cluster cluster = cluster(folder, versions.distributions())) {
             Duration underFaults = Duration.ofMillis((long) (minutes * 60_000));
             ChaosScenario.Settings settings =
-                    new ChaosScenario.Settings(underFaults, seed, folder, faults(cluster), isLateVoter);
+                    new ChaosScenario.Settings(underFaults, seed, folder, faults(cluster), List.of(), isLateVoter);
             return tell(new ChaosScenario(cluster, settings, System.out::println).run());
         }
     }

@@ -46,9 +46,11 @@ public final class ChaosScenario {
      * @param underFaults how long faults are injected
      * @param out where the history and the report are written
      * @param faults what may strike, see {@link FaultTable}
+     * @param awaited those of the faults that must have struck once: the run goes on for them, some minutes at most
      * @param beginsLate whether the cluster begins as in {@link LateVoter}, where it has three voters and disks
      */
-    public record Settings(Duration underFaults, long seed, Path out, List<Fault> faults, boolean beginsLate) {}
+    public record Settings(
+            Duration underFaults, long seed, Path out, List<Fault> faults, List<Fault> awaited, boolean beginsLate) {}
 
     private static final boolean CI = "true".equals(System.getenv("CI"));
     private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
@@ -144,7 +146,10 @@ public final class ChaosScenario {
             workload.start();
             say("working in peace");
             verdicts.put("peace", inPeace());
-            faults.run(settings.underFaults(), never);
+            faults.run(settings.underFaults(), settings.awaited(), never);
+            if (!settings.awaited().isEmpty()) {
+                verdicts.put("awaited faults", Coverage.ofAwaited(settings.awaited(), faults.struck()));
+            }
             say("healed");
             long healed = System.nanoTime();
             int before = recorder.acknowledged();
@@ -225,8 +230,8 @@ public final class ChaosScenario {
     }
 
     /**
-     * Whether no operation fails before the first fault. Where some only took longer than their clients waited, the
-     * machine is busy with something else: then it is looked at again for a while.
+     * Whether no operation fails before the first fault. Where some only took longer than they were waited for,
+     * the machine is busy with something else: then it is looked at again for a while.
      */
     private Verdict inPeace() {
         for (int tries = 1; ; tries++) {
@@ -261,9 +266,10 @@ public final class ChaosScenario {
         }
     }
 
-    /** Whether the client gave up, and no node said that anything was wrong. */
-    private static boolean isTimeout(Operation operation) {
-        return operation.isUnknown() && operation.inWords().contains("timed out");
+    /** Whether the client, or the node that had passed the request on, gave up waiting, and nothing else went wrong. */
+    static boolean isTimeout(Operation operation) {
+        String words = operation.inWords();
+        return operation.isUnknown() && (words.contains("timed out") || words.contains("no answer from the leader"));
     }
 
     /** Whether this may fail without a fault: a watched key had changed, or a client left while it waited for a job. */

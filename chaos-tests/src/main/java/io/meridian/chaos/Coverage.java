@@ -58,12 +58,11 @@ final class Coverage {
         require(missing, with(Call.Lock.class, acknowledged), others, "locks taken");
         require(missing, with(Call.Admit.class, acknowledged), others, "calls let through by a rate limit");
         require(missing, with(Call.Hear.class, acknowledged), others, "messages heard");
-        faults.stream()
+        List<Fault> due = faults.stream()
                 .filter(fault -> underFaults.compareTo(EACH.multipliedBy(faults.size())) >= 0
                         || (fault.equals(FaultTable.FIRST) && underFaults.compareTo(LEADER_KILLED) >= 0))
-                .map(Fault::name)
-                .filter(name -> struck.stream().noneMatch(each -> each.fault().equals(name)))
-                .forEach(missing::add);
+                .toList();
+        missing.addAll(notStruck(due, struck));
 
         String seen =
                 "%d faults %s; %d operations acknowledged (%d session reads, %d linearizable reads), %d failed, %d unknown"
@@ -80,6 +79,21 @@ final class Coverage {
         return missing.isEmpty()
                 ? new Verdict.Holds(seen)
                 : new Verdict.Broken(seen + "; missing: " + String.join(", ", missing));
+    }
+
+    /** Whether each of these faults has struck. */
+    static Verdict ofAwaited(List<Fault> awaited, List<Struck> struck) {
+        List<String> missing = notStruck(awaited, struck);
+        return missing.isEmpty()
+                ? new Verdict.Holds("all %d have struck".formatted(awaited.size()))
+                : new Verdict.Broken("never struck: " + String.join(", ", missing));
+    }
+
+    /** The names of those that have not struck. The steps of an upgrade have one name: each needs a strike. */
+    private static List<String> notStruck(List<Fault> faults, List<Struck> struck) {
+        List<String> names = new ArrayList<>(faults.stream().map(Fault::name).toList());
+        struck.forEach(each -> names.remove(each.fault()));
+        return names;
     }
 
     /** How many of these calls got what they wanted. */

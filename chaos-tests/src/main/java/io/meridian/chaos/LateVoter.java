@@ -74,8 +74,17 @@ final class LateVoter {
 
     private boolean isStarted(List<String> nodes) {
         nodes.forEach(cluster::start);
-        return Await.until(
-                STARTED, () -> nodes.stream().allMatch(node -> run(node, "PING").isPresent()));
+        return Await.until(STARTED, () -> nodes.stream().allMatch(this::answers));
+    }
+
+    /** Asks nothing but PING: a node that has no leader yet does not know its users, and lets most commands wait. */
+    private boolean answers(String node) {
+        try (RespConnection connection =
+                RespConnection.open(cluster.resp(node), cluster.layout().token(), REPLY)) {
+            return connection.call("PING").isPresent();
+        } catch (JedisException notYet) {
+            return false;
+        }
     }
 
     /** The reply to a command, read at the linearizable level; empty where there is none, or an error. */

@@ -20,11 +20,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every fault once, on processes and in containers. {@code -Dseed=123} repeats a run's faults.
+ * Every fault at least once: the late voter and a whole upgrade on processes, among as many other faults as come
+ * meanwhile, and all the others in containers. {@code -Dseed=123} repeats a run's faults.
  */
 class ChaosIT {
-    /** Room for each fault once; the runs may take eight minutes together. */
-    private static final Duration UNDER_FAULTS = Duration.ofSeconds(100);
+    /** At least; a run goes on until its faults have struck. Both may take eight minutes together. */
+    private static final Duration UNDER_FAULTS = Duration.ofSeconds(60);
 
     private final long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1, 1_000_000));
 
@@ -38,7 +39,9 @@ class ChaosIT {
         try (Versions versions = Versions.make(out);
                 Cluster cluster = new ProcessCluster(
                         ClusterLayout.of(3, 2), launcher.orElseThrow(), versions.distributions(), out)) {
-            keepsEveryPromise(cluster, out);
+            List<Fault> faults = FaultTable.of(cluster);
+            List<Fault> upgrade = faults.stream().filter(Fault::isOnce).toList();
+            keepsEveryPromise(cluster, new ChaosScenario.Settings(UNDER_FAULTS, seed, out, faults, upgrade, true));
         }
     }
 
@@ -55,7 +58,11 @@ class ChaosIT {
         try (Versions versions = Versions.make(out);
                 Cluster cluster =
                         new ContainerCluster(ClusterLayout.of(3, 2), image, "/data", versions.distributions(), out)) {
-            keepsEveryPromise(cluster, out);
+            // A node starts slowly here: with the upgrade's eight starts, the others would not all come in time.
+            List<Fault> faults = FaultTable.of(cluster).stream()
+                    .filter(fault -> !fault.isOnce())
+                    .toList();
+            keepsEveryPromise(cluster, new ChaosScenario.Settings(UNDER_FAULTS, seed, out, faults, faults, false));
         }
     }
 
@@ -63,10 +70,10 @@ class ChaosIT {
         return OutFolder.fresh(Path.of("target", "chaos"), kind + "-" + seed);
     }
 
-    private void keepsEveryPromise(Cluster cluster, Path out) throws IOException, InterruptedException {
-        System.out.println("chaos seed " + seed + ", everything is kept in " + out.toAbsolutePath());
-        List<Fault> faults = FaultTable.of(cluster);
-        ChaosScenario.Settings settings = new ChaosScenario.Settings(UNDER_FAULTS, seed, out, faults, false);
+    private void keepsEveryPromise(Cluster cluster, ChaosScenario.Settings settings)
+            throws IOException, InterruptedException {
+        System.out.println("chaos seed " + seed + ", everything is kept in "
+                + settings.out().toAbsolutePath());
 
         Report report = new ChaosScenario(cluster, settings, System.out::println).run();
 

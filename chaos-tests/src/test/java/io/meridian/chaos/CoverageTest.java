@@ -103,8 +103,16 @@ class CoverageTest {
                         broken -> assertThat(broken.explanation()).contains("; missing: other"));
 
         strike(OTHER);
+        assertThat(Coverage.check(longer, FAULTS, history, struck))
+                .as("one of three steps with the same name")
+                .isInstanceOf(Verdict.Broken.class);
+        assertThat(Coverage.ofAwaited(FAULTS, struck)).isEqualTo(new Verdict.Broken("never struck: other, other"));
+
+        strike(OTHER);
+        strike(OTHER);
 
         assertThat(Coverage.check(longer, FAULTS, history, struck)).isInstanceOf(Verdict.Holds.class);
+        assertThat(Coverage.ofAwaited(FAULTS, struck)).isInstanceOf(Verdict.Holds.class);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -38,6 +39,8 @@ public final class RespConnection implements AutoCloseable {
     public static RespConnection open(Address address, String token, Duration timeout) {
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
                 .timeoutMillis(Math.toIntExact(timeout.toMillis()))
+                // Earlier builds let it wait until they know their users.
+                .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
                 .resp2();
         if (!token.isEmpty()) {
             config.password(token);

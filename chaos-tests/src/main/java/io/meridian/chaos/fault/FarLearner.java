@@ -49,7 +49,12 @@ record FarLearner(Disks disks) implements Fault {
         network.pace(ways, FAR);
         try (Ballast ballast = Ballast.load(cluster, node)) {
             cluster.start(node);
-            Repair.until(PATIENCE, () -> isClose(cluster, node), () -> node + " has caught up while " + ballast);
+            // Each leader has a snapshot of its own, whose transfer begins anew (ADR 0024).
+            Repair.untilUnderOneLeader(
+                    PATIENCE,
+                    () -> Roles.of(cluster).look().leader(),
+                    () -> isClose(cluster, node),
+                    () -> node + " has caught up while " + ballast);
         } finally {
             network.pace(ways, Pace.FULL);
         }

@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 public final class Faults {
     private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(200).toNanos();
 
+    /** For how much longer than planned a run waits for faults that must strike. */
+    private static final Duration OVERTIME = Duration.ofMinutes(4);
+
     private final Cluster cluster;
     private final Roles roles;
     private final Settings settings;
@@ -38,6 +41,9 @@ public final class Faults {
     private final List<Fault> required;
 
     private boolean isWaiting;
+    // For the victim and the length of the next strike. How much a fault draws depends on the cluster's state: from
+    // the schedule's own generator, that would shift all later draws.
+    private long sceneSeed;
 
     /**
      * The pace of the faults, and their seed.
@@ -69,10 +75,19 @@ public final class Faults {
 
     /** Lets faults strike for the duration, or until the latch is open; then heals everything. Blocks. */
     public void run(Duration duration, CountDownLatch stop) throws InterruptedException {
-        long end = System.nanoTime() + duration.toNanos();
+        run(duration, List.of(), stop);
+    }
+
+    /** The same, and goes on until each of the awaited faults has struck once, for some minutes at most. */
+    public void run(Duration duration, List<Fault> awaited, CountDownLatch stop) throws InterruptedException {
+        long planned = System.nanoTime() + duration.toNanos();
         long next = System.nanoTime() + gap().toNanos();
         try {
-            while (System.nanoTime() < end) {
+            while (true) {
+                long end = planned + (Collections.disjoint(required, awaited) ? 0 : OVERTIME.toNanos());
+                if (System.nanoTime() >= end) {
+                    return;
+                }
                 Undo undo = undos.peek();
                 long wake = Math.min(Math.min(next, end), undo == null ? end : undo.atNanos());
                 if (stop.await(Math.max(0, wake - System.nanoTime()), TimeUnit.NANOSECONDS)) {
@@ -102,7 +117,7 @@ public final class Faults {
     /** Lets the fault that is due strike; gives the time until the next. */
     private Duration strike() {
         Scene scene =
-                new Scene(cluster, roles.look(), undos.stream().map(Undo::harm).toList(), random);
+                new Scene(cluster, roles.look(), undos.stream().map(Undo::harm).toList(), new Random(sceneSeed));
         if (required.isEmpty()) {
             if (repeatable.isEmpty()) {
                 return gap();
@@ -125,6 +140,8 @@ public final class Faults {
                     .formatted(required.stream().map(Fault::name).toList()));
             isWaiting = true;
         }
+        // Else a fault that draws its target would ask for the same one again and again.
+        sceneSeed = new Random(sceneSeed).nextLong();
         return settings.gapMin().dividedBy(4);
     }
 
@@ -179,7 +196,9 @@ public final class Faults {
         }
     }
 
+    /** Draws the time until the next strike, and the seed of its scene. */
     private Duration gap() {
+        sceneSeed = random.nextLong();
         return Duration.ofMillis(
                 random.nextLong(settings.gapMin().toMillis(), settings.gapMax().toMillis() + 1));
     }

@@ -2,6 +2,7 @@
 package io.meridian.chaos.fault;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,28 @@ record Repair(CompletableFuture<Void> done) {
     static void until(Duration patience, BooleanSupplier condition, Supplier<String> what) {
         if (!isSoon(patience, condition)) {
             throw new NotHealed("not within " + patience + ": " + what.get());
+        }
+    }
+
+    /**
+     * The same for work that each new leader begins anew: only one leader's time counts. Leaders stop changing when the
+     * faults end.
+     *
+     * @param leader empty while none is known
+     */
+    static void untilUnderOneLeader(
+            Duration patience, Supplier<Optional<String>> leader, BooleanSupplier condition, Supplier<String> what) {
+        Optional<String> last = Optional.empty();
+        long end = System.nanoTime() + patience.toNanos();
+        while (!condition.getAsBoolean()) {
+            Optional<String> now = leader.get();
+            if (now.isPresent() && !now.equals(last)) {
+                last = now;
+                end = System.nanoTime() + patience.toNanos();
+            } else if (System.nanoTime() - end > 0) {
+                throw new NotHealed("not within " + patience + " under one leader: " + what.get());
+            }
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

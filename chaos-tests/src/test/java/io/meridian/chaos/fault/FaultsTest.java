@@ -216,6 +216,42 @@ class FaultsTest {
     }
 
     @Test
+    void aRunGoesOnUntilTheAwaitedFaultsHaveStruck() throws InterruptedException {
+        Faults faults = faults(cluster::look);
+
+        faults.run(Duration.ZERO, BRIEF, stop);
+
+        assertThat(faults.struck()).extracting(Struck::fault).containsExactlyInAnyOrderElementsOf(NAMES);
+    }
+
+    @Test
+    void whatAFaultDrawsForItselfDoesNotChangeWhichStrikeLater() throws InterruptedException {
+        assertThat(firstStrikes(3)).isEqualTo(firstStrikes(0));
+    }
+
+    /** The names of thirty strikes of faults that each draw so many numbers. */
+    private List<String> firstStrikes(int draws) throws InterruptedException {
+        List<Fault> drawing = NAMES.stream()
+                .<Fault>map(name -> new Fault() {
+                    @Override
+                    public String name() {
+                        return name;
+                    }
+
+                    @Override
+                    public Optional<Harm> strike(Scene scene) {
+                        scene.random().nextBytes(new byte[4 * draws]);
+                        return Optional.of(new Harm(name, Set.of(), Set.of(), Duration.ZERO, () -> {}));
+                    }
+                })
+                .toList();
+        Faults.Settings settings = new Faults.Settings(7, Duration.ofMillis(1), Duration.ofMillis(3));
+        Faults faults = new Faults(cluster, cluster::look, drawing, settings, said::add);
+        run(faults, 30);
+        return faults.struck().stream().limit(30).map(Struck::fault).toList();
+    }
+
+    @Test
     void faultsAreFoundByName() {
         List<Fault> all = FaultTable.of(cluster);
 

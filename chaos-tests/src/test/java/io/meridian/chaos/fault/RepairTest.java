@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RepairTest {
+    /** Has passed by the next look. */
+    private static final Duration PATIENCE = Duration.ofMillis(1);
+
+    private static Iterator<Optional<String>> leaders(String... names) {
+        return Stream.of(names)
+                .map(name -> Optional.of(name).filter(some -> !some.isEmpty()))
+                .iterator();
+    }
+
+    @Test
+    void eachNewLeaderHasTheWholeTime() {
+        Iterator<Optional<String>> leaders = leaders("a", "b", "a");
+
+        Repair.untilUnderOneLeader(PATIENCE, leaders::next, () -> !leaders.hasNext(), () -> "it is done");
+
+        assertThat(leaders).isExhausted();
+    }
+
+    @Test
+    void theSameLeaderOrNoneHasItOnce() {
+        for (String second : new String[] {"a", ""}) {
+            Iterator<Optional<String>> leaders = leaders("a", second, "b");
+
+            assertThatThrownBy(
+                            () -> Repair.untilUnderOneLeader(PATIENCE, leaders::next, () -> false, () -> "it is done"))
+                    .isInstanceOf(NotHealed.class)
+                    .hasMessage("not within PT0.001S under one leader: it is done");
+            assertThat(leaders).hasNext();
+        }
+    }
+}
