@@ -108,16 +108,18 @@ public final class RouterSession implements Session {
     }
 
     /**
-     * Whether another command would be looked at: not behind one that waits, maybe for hours. If not, {@link
-     * Connection#resume} is called once it would.
+     * Whether a write that came now would be behind a command that waits, maybe for hours, as BLPOP and WAIT do. If
+     * so, {@link Connection#resume} is called once that is answered.
      */
-    public boolean takesNext() {
-        return !(order.takesNone() || blocked.isAny()) || stall();
+    public boolean isBehindWait() {
+        boolean isBehind = order.takesNone() || blocked.isAny() || (waits.isAny() && order.owed() > 0);
+        stalled |= isBehind;
+        return isBehind;
     }
 
     private boolean offer(Args line, ReplySink to) {
-        if (!takesNext()) {
-            return false;
+        if (order.takesNone() || blocked.isAny()) {
+            return stall();
         }
         if (turn != lane.turn()) {
             turn = lane.turn();

@@ -187,7 +187,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
                     }
                 } else {
                     input.putBack();
-                    if (!Objects.requireNonNull(session).takesNext()) {
+                    if (Objects.requireNonNull(session).isBehindWait()) {
                         releaseRoomOfTaken();
                     }
                     pause();
@@ -217,7 +217,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         releaseRoomOfTaken();
         long bytes = open.queuedBytes() + input.neededBytes();
         // The room would be held for as long as BLPOP waits, and others may need it to push what that waits for.
-        boolean isTooEarly = bytes > RequestRoom.SHORT_BYTES_MAX && room.isEmpty() && !open.takesNext();
+        boolean isTooEarly = bytes > RequestRoom.SHORT_BYTES_MAX && room.isEmpty() && open.isBehindWait();
         if (isTooEarly || !room.ask(bytes)) {
             stage = Stage.CROWDED;
             readOrNot();

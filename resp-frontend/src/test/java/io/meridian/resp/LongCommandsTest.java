@@ -111,6 +111,23 @@ class LongCommandsTest {
     }
 
     @Test
+    void norBehindWait() {
+        SlowChannel client = connect();
+        send(client, "SET a 1\r\n");
+        isAnswered(client, "+OK\r\n");
+
+        send(client, "WAIT 9 300\r\n" + SET);
+
+        assertThat(heldBytes()).isZero();
+        RespFixture.eventually("the wait is over", () -> {
+            client.pass(1);
+            return client.taken.toString().contains(":0\r\n");
+        });
+        isAnswered(client, ":0\r\n+OK\r\n");
+        end(client);
+    }
+
+    @Test
     void aLongTransactionBeforeACommandThatWaitsKeepsNoRoom() {
         SlowChannel worker = connect();
         send(worker, "MULTI\r\n" + SET);
