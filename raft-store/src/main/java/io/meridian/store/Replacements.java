@@ -138,7 +138,8 @@ final class Replacements {
         if (term > 0) {
             // Raft counts a voter that lacks few entries, however large they are. The operator may stop another node
             // next, and writes would then wait for this one.
-            if (raft.acknowledgedIndex(voter) < owed.computeIfAbsent(name, _ -> raft.committedIndex())) {
+            long committed = raft.committedIndex(); // 0 where Raft does not answer now
+            if (committed == 0 || raft.acknowledgedIndex(voter) < owed.computeIfAbsent(name, _ -> committed)) {
                 return tell(State.UNDER_WAY, progress(voter));
             }
             owed.remove(name);

@@ -523,9 +523,9 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         }
     }
 
-    /** See {@link SinceSnapshot#peakBytes}. */
+    /** See {@link SinceSnapshot#peakBytes}. A stopped replica cannot lower its peak, nor can others make up for it. */
     long peakBytes() {
-        return applier.sinceSnapshot().peakBytes();
+        return state.failure() != null ? memoryBytes() : applier.sinceSnapshot().peakBytes();
     }
 
     /** For how long the replica has waited for one write to the disk; 0 for not at all. */

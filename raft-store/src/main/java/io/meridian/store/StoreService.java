@@ -143,7 +143,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         return answer.setMonotonicMicros(clock.micros()).build();
     }
 
-    /** One node's stream of questions; called on an event loop, so nothing here may wait. */
+    /** One node's stream of questions; called on its event loop. It may propose an entry, but never waits for one. */
     private final class Asker implements StreamObserver<FreshnessQuestion> {
         private final StreamObserver<FreshnessAnswer> answers;
         private final Optional<String> caller = PeerGuard.caller();

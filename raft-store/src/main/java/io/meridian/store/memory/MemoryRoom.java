@@ -133,7 +133,7 @@ public final class MemoryRoom {
     public long shrunkBytesMax(long peaks, int groups) {
         long allowed = Math.max(Math.min(rules.bytesMax(), BYTES_MAX), used.getAsLong());
         long beyond = allowed / REPLAY_PART;
-        // Then one group at least is below its peak by more than this.
+        // The groups together have shrunk by more than "beyond": so one at least has by more than an even part of it.
         return peaks - allowed > beyond ? beyond / Math.max(1, groups) : Long.MAX_VALUE;
     }
 

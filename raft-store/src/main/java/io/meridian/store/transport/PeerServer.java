@@ -112,7 +112,7 @@ public final class PeerServer implements AutoCloseable {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
             MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-            // Questions of freshness wait for nothing, and compare clocks: behind forwarded writes they would be late.
+            // Questions of freshness are short, and compare clocks: behind forwarded writes they would be late.
             boolean isPrompt = RaftPeerGrpc.SERVICE_NAME.equals(method.getServiceName())
                     || method.equals(StorePeerGrpc.getFreshnessMethod());
             return isPrompt || guard.problemWith(call, metadata).isPresent() ? null : handlers;
