@@ -143,6 +143,25 @@ final class MemoryIT {
         }
     }
 
+    /** While it is parsed it takes six times its length. */
+    @Test
+    void aBodyIsRefusedThatASmallHeapCouldNotParse() throws Exception {
+        try (ServerProcess node = start("");
+                Client client = client(node);
+                Rest rest = Rest.open("http://127.0.0.1:" + port(node, REST), "a-very-secret-token")) {
+            for (int i = 0; i < 200; i++) {
+                assertThat(client.run("SETRANGE k" + i + " 1000000 x")).isEqualTo("1000001");
+            }
+
+            for (int mebibytes : new int[] {20, 60}) {
+                Rest.Answer answer = rest.send("[\"SET\",\"k\",\"" + "v".repeat(mebibytes << 20) + "\"]", Map.of());
+                assertThat(answer.status()).isEqualTo(413);
+            }
+
+            assertThat(client.run("DBSIZE")).isEqualTo("200");
+        }
+    }
+
     /** Together they are longer than the heap. */
     @Test
     void allLongCommandsThatComeAtOnceAreAnswered() throws Exception {

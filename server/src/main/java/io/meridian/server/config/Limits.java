@@ -19,17 +19,30 @@ public record Limits(
     /** The largest command that a message between nodes has room for: one value of 64 MiB, and the words around it. */
     public static final int COMMAND_BYTES_MAX = 70 << 20;
 
+    /** The heap must be so many times a transaction: those of several clients are queued, encoded and forwarded. */
+    private static final int HEAP_PER_TRANSACTION = 24;
+
+    /** And so many times more for each node in the process, which has it in its log, its links and its applier. */
+    private static final int MORE_PER_NODE = 8;
+
+    /** The heap must be so many times a body: while its JSON is parsed it takes six times its length. */
+    private static final int HEAP_PER_BODY = 24;
+
     /**
      * The longest transaction. The log and other nodes get it as one command, so it can be no larger than one. And the
-     * heap must have room for its copies on the way, for those of several clients at once, and for those of each node
-     * in this process: it may take a 32nd where there is one node, though never less than one command may.
+     * heap must have room for its copies: it may take a 32nd where there is one node, but as much as one command may.
      *
      * @param heapBytes of the process
      * @param nodes how many share it
      */
     public int transactionBytes(long heapBytes, int nodes) {
-        long carried = Math.max(requestBytes, heapBytes / (24 + 8L * nodes));
+        long carried = Math.max(requestBytes, heapBytes / (HEAP_PER_TRANSACTION + (long) MORE_PER_NODE * nodes));
         return (int) Math.min(Math.min(httpBodyBytes, COMMAND_BYTES_MAX), carried);
+    }
+
+    /** The longest body of an HTTP request: less than is set on a small heap, but twice what a command may be. */
+    public int httpBodyBytes(long heapBytes) {
+        return (int) Math.min(httpBodyBytes, Math.max(2L * requestBytes, heapBytes / HEAP_PER_BODY));
     }
 
     static Limits of(Values values) {

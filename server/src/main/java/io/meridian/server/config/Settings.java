@@ -215,7 +215,9 @@ final class Settings {
             Type.bytes("1KiB", "512MiB"),
             "64MiB",
             "The longest body of an HTTP request, the longest sum of the replies to one, and, up to "
-                    + COMMAND_BYTES_MAX + " and a 32nd of the heap, the longest transaction.");
+                    + COMMAND_BYTES_MAX
+                    + ", the longest transaction. On a small heap a body is at most a 24th of it, or twice"
+                    + " `limits.request-bytes`; a transaction a 32nd, or `limits.request-bytes`.");
     static final Setting<Long> HTTP_HEADER_BYTES = row(
             "limits.http-header-bytes",
             Type.bytes("1KiB", "32KiB"),

@@ -412,7 +412,7 @@ public final class Serving implements AutoCloseable {
         return new RestLimits(
                 config.limits().requestBytes(),
                 config.limits().replyBytes(),
-                config.limits().httpBodyBytes(),
+                config.limits().httpBodyBytes(Runtime.getRuntime().maxMemory()),
                 config.limits().httpHeaderBytes(),
                 config.limits().pipelineCommands(),
                 limits::connections,
