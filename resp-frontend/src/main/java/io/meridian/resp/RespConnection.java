@@ -55,41 +55,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private boolean hasTaken;
     // Rises with each byte that the client sends once it has authenticated, and each time that it is its turn again.
     private long activity;
-    private Stage stage = Stage.OPEN;
+    private InputStage stage = InputStage.OPEN;
     private boolean isTrusted;
     // Whether the client has ended its side.
     private boolean hasInputEnded;
     private boolean isTaking;
     // With SKIP, replies are off until the next command.
     private ReplyMode mode = ReplyMode.ON;
-
-    /** What the connection does with the bytes that the client sends. */
-    enum Stage {
-        /** Commands are taken as they come. */
-        OPEN,
-        /** No command is taken until {@link #resume}. */
-        PAUSED,
-        /** No command is taken until the other connections of the loop had their turn. */
-        YIELDING,
-        /**
-         * No command is taken until the node has room for the long one that has begun to come. Behind a command that
-         * waits, the room is not asked for before {@link #resume}.
-         */
-        CROWDED,
-        /**
-         * No command is taken any more: input is dropped, and the connection closes once the replies so far are
-         * written.
-         */
-        ENDED,
-        /** As ENDED, but the client has most likely more on its way, and is to read why it was refused. */
-        REFUSED,
-        /** All replies are written, and this side has ended: input is dropped. */
-        LINGERING;
-
-        boolean isOver() {
-            return compareTo(ENDED) >= 0;
-        }
-    }
 
     RespConnection(RespLimits limits, RespLoop loop, Lane lane) {
         this.limits = limits;
@@ -109,14 +81,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         trust(opened.login().isAuthenticated());
     }
 
-    Stage stage() {
+    InputStage stage() {
         return stage;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         context = null;
-        end(Stage.ENDED);
+        end(InputStage.ENDED);
         input.forget();
         if (session != null) {
             output().end();
@@ -159,7 +131,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Keeps the bytes behind the beginning of a command that there is no room for yet. */
     private void keepRest(ByteBuf bytes) {
-        if (stage == Stage.CROWDED && bytes.isReadable()) {
+        if (stage == InputStage.CROWDED && bytes.isReadable()) {
             waiting.addFirst(bytes);
         }
     }
@@ -173,7 +145,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         isTaking = true;
         int fetched = 0;
         try {
-            while (stage == Stage.OPEN) {
+            while (stage == InputStage.OPEN) {
                 if (output().isFull()) {
                     pause();
                 } else if (!input.next()) {
@@ -201,7 +173,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (stage.isOver()) {
             input.skip();
         }
-        return !stage.isOver() && stage != Stage.CROWDED;
+        return !stage.isOver() && stage != InputStage.CROWDED;
     }
 
     /** Tells the session of the keys of a pipeline's next commands; gives how many commands that is good for. */
@@ -219,7 +191,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         // The room would be held for as long as BLPOP waits, and others may need it to push what that waits for.
         boolean isTooEarly = bytes > RequestRoom.SHORT_BYTES_MAX && room.isEmpty() && open.isBehindWait();
         if (isTooEarly || !room.ask(bytes)) {
-            stage = Stage.CROWDED;
+            stage = InputStage.CROWDED;
             readOrNot();
         } else if (!room.isEmpty()) {
             output().watch();
@@ -238,7 +210,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private void roomIsGiven() {
         ChannelHandlerContext open = context;
         if (open != null) {
-            open.executor().execute(() -> proceed(open, Stage.CROWDED));
+            open.executor().execute(() -> proceed(open, InputStage.CROWDED));
         }
     }
 
@@ -274,7 +246,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     /** Takes no command until {@link #resume}. */
     void pause() {
         if (!stage.isOver()) {
-            stage = Stage.PAUSED;
+            stage = InputStage.PAUSED;
             readOrNot();
         }
     }
@@ -285,7 +257,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
      */
     private void readOrNot() {
         ChannelHandlerContext open = context;
-        if (open == null || hasInputEnded || stage == Stage.LINGERING) {
+        if (open == null || hasInputEnded || stage == InputStage.LINGERING) {
             return;
         }
         boolean isWanted =
@@ -319,13 +291,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Whether the client would have to read its replies before more is read from it. */
     boolean isHeldBack() {
-        return stage == Stage.PAUSED && output().isBlocked() && !hasRoom();
+        return stage == InputStage.PAUSED && output().isBlocked() && !hasRoom();
     }
 
     /** Whether the client holds room that others wait for, and it is its turn to do something. */
     boolean isInTheWay() {
         return room.isInTheWay()
-                && (stage == Stage.OPEN
+                && (stage == InputStage.OPEN
                         || output().isBlocked()
                         || Objects.requireNonNull(session).isBlocked());
     }
@@ -344,9 +316,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     @Override
     public void resume() {
         ChannelHandlerContext open = context;
-        if (open != null && stage == Stage.CROWDED && room.isEmpty()) {
-            open.executor().execute(() -> proceed(open, Stage.CROWDED));
-        } else if (open != null && (stage == Stage.PAUSED || output().isBlocked())) {
+        if (open != null && stage == InputStage.CROWDED && room.isEmpty()) {
+            open.executor().execute(() -> proceed(open, InputStage.CROWDED));
+        } else if (open != null && (stage == InputStage.PAUSED || output().isBlocked())) {
             open.executor().execute(() -> goOn(open));
         }
     }
@@ -363,13 +335,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     }
 
     private void takeAgain(ChannelHandlerContext open) {
-        if (output().unblock() && stage == Stage.PAUSED && !output().isFull()) {
-            stage = Stage.OPEN;
+        if (output().unblock() && stage == InputStage.PAUSED && !output().isFull()) {
+            stage = InputStage.OPEN;
             activity++;
             takeCommands();
             input.trim();
             takeWaiting(open);
-            if (stage == Stage.OPEN && hasInputEnded) {
+            if (stage == InputStage.OPEN && hasInputEnded) {
                 closeAfterReply();
             }
             output().flushAtTurnEnd();
@@ -384,7 +356,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (isStopped(open)) {
             waiting.clear();
         }
-        ByteBuf next = stage == Stage.OPEN ? waiting.poll() : null;
+        ByteBuf next = stage == InputStage.OPEN ? waiting.poll() : null;
         if (next == null) {
             return;
         }
@@ -394,16 +366,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         } finally {
             next.release();
         }
-        if (stage == Stage.OPEN && !waiting.isEmpty()) {
-            stage = Stage.YIELDING;
+        if (stage == InputStage.OPEN && !waiting.isEmpty()) {
+            stage = InputStage.YIELDING;
             // An event loop runs tasks from execute before it looks at any socket, but not those that are scheduled.
-            var _ = open.executor().schedule(() -> proceed(open, Stage.YIELDING), 1, TimeUnit.NANOSECONDS);
+            var _ = open.executor().schedule(() -> proceed(open, InputStage.YIELDING), 1, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void proceed(ChannelHandlerContext open, Stage from) {
+    private void proceed(ChannelHandlerContext open, InputStage from) {
         if (stage == from) {
-            stage = Stage.PAUSED;
+            stage = InputStage.PAUSED;
             goOn(open);
         }
     }
@@ -431,7 +403,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private void refuse(Reply.Failure reply) {
         LOG.debug("{}: {}", remoteAddress(), reply.line());
         output().append(mode == ReplyMode.OFF, reply);
-        end(Stage.REFUSED);
+        end(InputStage.REFUSED);
         output().flushAtTurnEnd();
     }
 
@@ -447,12 +419,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (open == null) {
             return;
         }
-        boolean mayStillSend = (stage == Stage.REFUSED && isTrusted) || isStopped(open);
+        boolean mayStillSend = (stage == InputStage.REFUSED && isTrusted) || isStopped(open);
         if (hasInputEnded || !mayStillSend || !open.channel().isOpen()) {
             var _ = open.close();
             return;
         }
-        stage = Stage.LINGERING;
+        stage = InputStage.LINGERING;
         ClientTls.endOutput((DuplexChannel) open.channel());
         open.channel().config().setAutoRead(true);
         var _ = open.executor().schedule(this::kill, LINGER_MILLIS, TimeUnit.MILLISECONDS);
@@ -464,11 +436,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         if (event instanceof ChannelInputShutdownEvent) {
             hasInputEnded = true;
             Objects.requireNonNull(session).clientEnded();
-            if (stage == Stage.LINGERING) {
+            if (stage == InputStage.LINGERING) {
                 var _ = ctx.close();
             } else {
-                if (stage == Stage.OPEN) {
-                    end(Stage.ENDED);
+                if (stage == InputStage.OPEN) {
+                    end(InputStage.ENDED);
                 }
                 output().flushAtTurnEnd();
             }
@@ -478,7 +450,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     @Override
     public void closeAfterReply() {
-        end(Stage.ENDED);
+        end(InputStage.ENDED);
         // A connection that is closed when its node stops may have ended before it was active.
         if (output != null) {
             output.flushAtTurnEnd();
@@ -492,7 +464,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     }
 
     /** Looks at no more input, neither new nor waiting. */
-    private void end(Stage how) {
+    private void end(InputStage how) {
         if (!stage.isOver()) {
             stage = how;
         }
@@ -521,7 +493,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Takes no command any more: the connection is closed. */
     void stopTaking() {
-        end(Stage.ENDED);
+        end(InputStage.ENDED);
     }
 
     /** Whether no command is taken any more. */

@@ -44,26 +44,26 @@ class RespStagesTest {
         resp.close();
     }
 
-    private RespConnection.Stage stage() {
+    private InputStage stage() {
         return client.connection().stage();
     }
 
     @Test
     void aClientThatDoesNotReadPausesAndWhatItSentIsTakenInTurns() {
-        assertThat(stage()).isEqualTo(RespConnection.Stage.OPEN);
+        assertThat(stage()).isEqualTo(InputStage.OPEN);
         client.send("GET k\r\n");
-        assertThat(stage()).isEqualTo(RespConnection.Stage.PAUSED);
+        assertThat(stage()).isEqualTo(InputStage.PAUSED);
         client.send("ECHO " + "1".repeat(40_000) + "\r\n");
         client.send("ECHO " + "2".repeat(40_000) + "\r\n");
         assertThat(client.config().isAutoRead()).isTrue();
         assertThat(budget.bytes()).isGreaterThan(80_000);
 
         client.take(10 * LARGE);
-        assertThat(stage()).isEqualTo(RespConnection.Stage.YIELDING);
+        assertThat(stage()).isEqualTo(InputStage.YIELDING);
         assertThat(client.config().isAutoRead()).isFalse();
 
         client.pass(1);
-        assertThat(stage()).isEqualTo(RespConnection.Stage.OPEN);
+        assertThat(stage()).isEqualTo(InputStage.OPEN);
         assertThat(client.config().isAutoRead()).isTrue();
         assertThat(budget.bytes()).isZero();
         assertThat(client.taken
@@ -78,13 +78,13 @@ class RespStagesTest {
     void aSessionThatTakesNoMorePausesAndTheSocketIsNotRead() {
         resp.node().replica().hold();
         client.send("SET a 1\r\nCLIENT ID\r\n");
-        assertThat(stage()).isEqualTo(RespConnection.Stage.PAUSED);
+        assertThat(stage()).isEqualTo(InputStage.PAUSED);
         assertThat(client.config().isAutoRead()).isFalse();
 
         resp.node().replica().release();
         RespFixture.eventually("open", () -> {
             client.pass(1);
-            return stage() == RespConnection.Stage.OPEN;
+            return stage() == InputStage.OPEN;
         });
         assertThat(client.config().isAutoRead()).isTrue();
     }
@@ -94,12 +94,12 @@ class RespStagesTest {
         client.send("GET k\r\n");
         client.send("QUIT\r\n");
         client.send("INCR n\r\n");
-        assertThat(stage()).isEqualTo(RespConnection.Stage.PAUSED);
+        assertThat(stage()).isEqualTo(InputStage.PAUSED);
 
         // All but the last line break.
         client.take(9 + LARGE);
         client.pass(1);
-        assertThat(stage()).isEqualTo(RespConnection.Stage.ENDED);
+        assertThat(stage()).isEqualTo(InputStage.ENDED);
         assertThat(client.isOpen()).isTrue();
         client.take(LARGE);
         client.pass(1);
@@ -113,7 +113,7 @@ class RespStagesTest {
     void whoBreaksTheProtocolIsRefused() {
         client.send("*1\r\n!\r\n");
 
-        assertThat(stage()).isEqualTo(RespConnection.Stage.REFUSED);
+        assertThat(stage()).isEqualTo(InputStage.REFUSED);
         assertThat(client.config().isAutoRead()).isTrue();
     }
 
