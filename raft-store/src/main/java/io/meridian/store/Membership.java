@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Which nodes have replicas of a group at its beginning; later the group's log says so. It is the router's {@code Group}
- * in plain names: this module knows nothing of regions, and must not depend on the router.
+ * Which nodes have replicas of a group at its beginning; later the group's log says so.
+ *
+ * <p>It is the router's {@code Group} in plain names: this module knows nothing of regions, nor of the router.
  *
  * @param group its name, {@code "eu-west/0"}
  * @param voters nodes of the home region, at least one
