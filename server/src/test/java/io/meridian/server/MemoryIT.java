@@ -138,7 +138,9 @@ final class MemoryIT {
                 queued++;
             }
 
-            assertThat(queued).as("values of 1 MiB in a 32nd of 512 MiB").isEqualTo(15);
+            assertThat(queued)
+                    .as("values of 1 MiB in as much as one command may have")
+                    .isEqualTo(9);
             assertThat(client.run("EXEC")).startsWith("-EXECABORT");
         }
     }

@@ -19,25 +19,35 @@ public record Limits(
     /** The largest command that a message between nodes has room for: one value of 64 MiB, and the words around it. */
     public static final int COMMAND_BYTES_MAX = 70 << 20;
 
+    private static final long WAITING_BYTES_MAX = 96L << 20;
+
     /** The heap must be so many times a transaction: those of several clients are queued, encoded and forwarded. */
-    private static final int HEAP_PER_TRANSACTION = 24;
+    private static final int HEAP_PER_TRANSACTION = 60;
 
     /** And so many times more for each node in the process, which has it in its log, its links and its applier. */
-    private static final int MORE_PER_NODE = 8;
+    private static final int MORE_PER_NODE = 4;
 
     /** The heap must be so many times a body: while its JSON is parsed it takes six times its length. */
     private static final int HEAP_PER_BODY = 24;
 
     /**
      * The longest transaction. The log and other nodes get it as one command, so it can be no larger than one. And the
-     * heap must have room for its copies: it may take a 32nd where there is one node, but as much as one command may.
+     * heap must have room for its copies: it may take a 64th where there is one node, but as much as one command may.
      *
      * @param heapBytes of the process
      * @param nodes how many share it
      */
     public int transactionBytes(long heapBytes, int nodes) {
-        long carried = Math.max(requestBytes, heapBytes / (HEAP_PER_TRANSACTION + (long) MORE_PER_NODE * nodes));
-        return (int) Math.min(Math.min(httpBodyBytes, COMMAND_BYTES_MAX), carried);
+        return (int) Math.min(Math.min(httpBodyBytes, COMMAND_BYTES_MAX), carriedBytes(heapBytes, nodes));
+    }
+
+    /** What may wait at a group's leader: the longest write, and half as much beside it, so that it finds room. */
+    public long waitingBytes(long heapBytes, int nodes) {
+        return Math.min(carriedBytes(heapBytes, nodes) / 2 * 3, WAITING_BYTES_MAX);
+    }
+
+    private long carriedBytes(long heapBytes, int nodes) {
+        return Math.max(requestBytes, heapBytes / (HEAP_PER_TRANSACTION + (long) MORE_PER_NODE * nodes));
     }
 
     /** The longest body of an HTTP request: less than is set on a small heap, but twice what a command may be. */

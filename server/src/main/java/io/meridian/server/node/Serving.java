@@ -308,6 +308,7 @@ public final class Serving implements AutoCloseable {
     }
 
     private StoreTuning tuning() {
+        long waitingBytes = config.limits().waitingBytes(Runtime.getRuntime().maxMemory(), shared.nodes());
         return StoreTuning.of(
                         Math.toIntExact(config.raft().election().toMillis()),
                         new SnapshotCadence(
@@ -317,6 +318,7 @@ public final class Serving implements AutoCloseable {
                                         config.raft().snapshotLogBytesMax()),
                                 config.raft().snapshotLogPercent(),
                                 config.raft().snapshotInterval().toMillis()))
+                .withWaitingBytes(waitingBytes / 3, waitingBytes)
                 .withMemoryBytesMax(limits.memoryBytes());
     }
 

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LimitsTest {
+    /** All in MiB, by the default settings; nine nodes in 2 GiB are the demo. */
+    @ParameterizedTest
+    @CsvSource({
+        "512, 1, 10, 15, 21",
+        "1024, 1, 16, 24, 42",
+        "4096, 1, 64, 96, 64",
+        "65536, 1, 64, 96, 64",
+        "2048, 9, 21, 31, 64"
+    })
+    void whatIsCopiedOnItsWayFollowsTheHeap(long heap, int nodes, int transaction, long waiting, int body)
+            throws ConfigException {
+        Limits limits = ConfigLoader.parse("example", ConfigurationPage.EXAMPLE, Path.of(""), Map.of())
+                .config()
+                .limits();
+
+        assertThat(limits.transactionBytes(heap << 20, nodes) >> 20).isEqualTo(transaction);
+        assertThat(limits.waitingBytes(heap << 20, nodes) >> 20).isEqualTo(waiting);
+        assertThat(limits.httpBodyBytes(heap << 20) >> 20).isEqualTo(body);
+    }
+}
