@@ -491,11 +491,19 @@ final class AppliedState {
                 LockSupport.parkNanos(DIGEST_PAUSE_NANOS);
             }
         }
-        SnapshotCursor all = cursor;
+        return digest(cursor, at);
+    }
+
+    /** Adds up a snapshot that was begun at this index, and closes it. */
+    Replica.Digest digest(SnapshotCursor all, long at) {
         try {
             Digest.Sum sum = new Digest.Sum();
             boolean more = true;
             while (more) {
+                if (isLoading) {
+                    // The walk would keep the state that was let go of to make room.
+                    throw new IllegalStateException("the replica receives a copy");
+                }
                 more = read(_ -> all.take(SnapshotCursor.BLOCK_BYTES));
                 all.digest(sum);
             }

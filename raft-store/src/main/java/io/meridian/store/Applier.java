@@ -63,6 +63,7 @@ final class Applier extends StateMachineAdapter {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable String explanation;
     private final SinceSnapshot sinceSnapshot = new SinceSnapshot();
+    private final DigestPoint digestPoint;
     private volatile long bytesInSnapshot;
 
     /**
@@ -84,11 +85,16 @@ final class Applier extends StateMachineAdapter {
         this.snapshots = snapshots;
         this.waiters = waiters;
         this.effectListeners = effectListeners;
+        this.digestPoint = new DigestPoint(state);
     }
 
     /** Adds a listener; to be called before Raft is started, or the listener may miss something. */
     void listen(Listener listener) {
         listeners.add(listener);
+    }
+
+    DigestPoint digestPoint() {
+        return digestPoint;
     }
 
     SinceSnapshot sinceSnapshot() {
@@ -124,6 +130,7 @@ final class Applier extends StateMachineAdapter {
             if (proposal != null) {
                 proposal.applied();
             }
+            digestPoint.applied(entries.getIndex());
             entries.next();
         }
     }

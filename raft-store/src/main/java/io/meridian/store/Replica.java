@@ -488,6 +488,10 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     /** Does the replica's regular work, which waits for no disk; with each tick of the store. */
     void tick() {
         progress.tick();
+        digestPoint().tick();
+        if (batcher.isLeading() && digestPoint().isDue(clock.millis())) {
+            batcher.add(Upkeep.EXPIRE, null); // any entry will do
+        }
         if (raft.isStarted()) {
             raft.lookAtSeats();
             quorum.lookAtSeats();
@@ -536,6 +540,10 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     /** Answers other nodes that ask for the group's time and freshness, and learns from their answers. */
     FreshnessAnswers freshnessAnswers() {
         return freshnessAnswers;
+    }
+
+    DigestPoint digestPoint() {
+        return applier.digestPoint();
     }
 
     Leadership leadership() {

@@ -106,7 +106,9 @@ final class SnapshotSchedule {
         // second, or no pause where the disk is short of space.
         boolean mayFailAgain = hasFailed && state.memoryBytes() >= failedBytes / 2;
         long pauseMillis = mayFailAgain ? 30_000 : disk.isShort() && !lacksRoom ? 0 : 1_000;
-        return state.failure() == null && !state.isLoading() && !isSaving.get() && sinceMillis() > pauseMillis;
+        // The state is walked by one at a time, and a digest must be of its very index.
+        boolean isWalked = isSaving.get() || applier.digestPoint().isWanted();
+        return state.failure() == null && !state.isLoading() && !isWalked && sinceMillis() > pauseMillis;
     }
 
     private long sinceMillis() {

@@ -5,6 +5,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.meridian.proto.Acquaintance;
 import io.meridian.proto.Acquaintance.Place;
+import io.meridian.proto.DigestAnswer;
+import io.meridian.proto.DigestRequest;
 import io.meridian.proto.FreshnessAnswer;
 import io.meridian.proto.FreshnessQuestion;
 import io.meridian.proto.Hello;
@@ -81,25 +83,43 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
 
     @Override
     public void replace(ReplaceRequest request, StreamObserver<ReplaceAnswer> answer) {
-        Optional<String> problem = problemWith(request.hasHello(), request.getHello(), PeerGuard.caller());
-        Replica replica = replicas.get(request.getGroup());
+        replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
+                .ifPresent(replica -> replica.replacements().replace(request.getNode(), replacement -> {
+                    answer.onNext(ReplaceAnswer.newBuilder()
+                            .setState(ReplaceAnswer.State.valueOf(
+                                    replacement.state().name()))
+                            .setText(replacement.text())
+                            .build());
+                    answer.onCompleted();
+                }));
+    }
+
+    @Override
+    public void digest(DigestRequest request, StreamObserver<DigestAnswer> answer) {
+        replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
+                .ifPresent(replica -> {
+                    var _ = Verifier.answer(replica, request.getMomentMillis()).thenAccept(told -> {
+                        answer.onNext(told);
+                        answer.onCompleted();
+                    });
+                });
+    }
+
+    /** The replica that a call is about; where there is none, or the caller is no peer, the call is ended. */
+    private Optional<Replica> replicaFor(boolean hasHello, Hello hello, String group, StreamObserver<?> answer) {
+        Optional<String> problem = problemWith(hasHello, hello, PeerGuard.caller());
         if (problem.isPresent()) {
             answer.onError(
                     Status.PERMISSION_DENIED.withDescription(problem.get()).asRuntimeException());
-        } else if (replica == null) {
-            answer.onError(Status.UNAVAILABLE
-                    .withDescription("no replica of group " + request.getGroup() + " here, or not yet")
-                    .asRuntimeException());
-        } else {
-            replica.replacements().replace(request.getNode(), replacement -> {
-                answer.onNext(ReplaceAnswer.newBuilder()
-                        .setState(
-                                ReplaceAnswer.State.valueOf(replacement.state().name()))
-                        .setText(replacement.text())
-                        .build());
-                answer.onCompleted();
-            });
+            return Optional.empty();
         }
+        Replica replica = replicas.get(group);
+        if (replica == null) {
+            answer.onError(Status.UNAVAILABLE
+                    .withDescription("no replica of group " + group + " here, or not yet")
+                    .asRuntimeException());
+        }
+        return Optional.ofNullable(replica);
     }
 
     private static void acquaint(

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import io.meridian.engine.apply.SnapshotCursor;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a replica's digest behind the first entry of a moment that is still to come, or of a later one: all replicas
+ * that are asked in time do so at the same index, and the log needs no entry that says so (ADR 0050). Safe for any
+ * thread.
+ */
+final class DigestPoint {
+    /** How long after it was asked a replica may come to the entry. */
+    private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+    private final AppliedState state;
+    private final AtomicReference<@Nullable Wanted> wanted = new AtomicReference<>();
+    private final AtomicInteger adding = new AtomicInteger();
+
+    private record Wanted(long momentMillis, long askedNanos, CompletableFuture<Replica.Digest> digest) {}
+
+    /** The reason why a replica tells no digest, in words for an operator. */
+    static final class NotTaken extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NotTaken(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    DigestPoint(AppliedState state) {
+        this.state = state;
+    }
+
+    /**
+     * Asks for the digest; it may fail with {@link NotTaken}.
+     *
+     * @param momentMillis by the group's time
+     */
+    CompletableFuture<Replica.Digest> at(long momentMillis) {
+        Wanted mine = new Wanted(momentMillis, System.nanoTime(), new CompletableFuture<>());
+        if (!wanted.compareAndSet(null, mine)) {
+            return CompletableFuture.failedFuture(new NotTaken("another verification is under way"));
+        }
+        if (state.lastMillis() >= momentMillis) {
+            giveUp(mine, "it was asked too late");
+        }
+        return mine.digest();
+    }
+
+    /** Whether a digest waits for its entry, or is being added up: no snapshot is to begin then. */
+    boolean isWanted() {
+        return wanted.get() != null || adding.get() > 0;
+    }
+
+    /** Whether the moment has come, and no entry of it yet: a leader then proposes one. */
+    boolean isDue(long nowMillis) {
+        Wanted open = wanted.get();
+        return open != null && nowMillis >= open.momentMillis();
+    }
+
+    /** Called on the applier's thread behind each entry; costs one read of a field while nobody asks. */
+    void applied(long index) {
+        Wanted open = wanted.get();
+        if (open == null || state.lastMillis() < open.momentMillis()) {
+            return;
+        }
+        // Before it is wanted no longer: else a snapshot could begin in between, and fail.
+        adding.incrementAndGet();
+        if (!wanted.compareAndSet(open, null) || !begin(open, index)) {
+            adding.decrementAndGet();
+        }
+    }
+
+    private boolean begin(Wanted open, long index) {
+        SnapshotCursor cursor = null;
+        try {
+            SnapshotCursor begun = state.beginSnapshot();
+            cursor = begun;
+            Thread.ofPlatform().daemon().name("meridian-store-digest").start(() -> addUp(open, begun, index));
+            return true;
+        } catch (IllegalStateException busy) {
+            open.digest().completeExceptionally(new NotTaken("it is saving a snapshot, or adding up another digest"));
+        } catch (RuntimeException | Error failed) { // Whatever it is, the applier goes on.
+            open.digest().completeExceptionally(failed);
+        }
+        if (cursor != null) {
+            state.close(cursor);
+        }
+        return false;
+    }
+
+    private void addUp(Wanted open, SnapshotCursor cursor, long index) {
+        try {
+            open.digest().complete(state.digest(cursor, index));
+        } catch (RuntimeException | Error failed) {
+            open.digest().completeExceptionally(failed);
+        } finally {
+            adding.decrementAndGet();
+        }
+    }
+
+    /** Gives up where the entry does not come; with each tick. */
+    void tick() {
+        Wanted open = wanted.get();
+        if (open == null) {
+            return;
+        }
+        String failure = state.failure();
+        if (failure != null) {
+            giveUp(open, "it has stopped: " + failure);
+        } else if (System.nanoTime() - open.askedNanos() > PATIENCE_NANOS) {
+            giveUp(open, "it is far behind, or its group has no leader");
+        }
+    }
+
+    private void giveUp(Wanted open, String reason) {
+        if (wanted.compareAndSet(open, null)) {
+            open.digest().completeExceptionally(new NotTaken(reason));
+        }
+    }
+}

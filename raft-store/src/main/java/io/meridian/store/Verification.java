@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The outcome of comparing the replicas of one group.
+ *
+ * @param replicas one for each node that has a replica, the voters first
+ */
+public record Verification(String group, List<Finding> replicas) {
+    public Verification {
+        replicas = List.copyOf(replicas);
+    }
+
+    /** How a replica, or a whole group, came out; the later the worse. */
+    public enum Verdict {
+        EQUAL,
+        /** It told no digest, that of another index than most, or the only one. */
+        NOT_COMPARED,
+        /** Its digest is not the one that more than half of those at its index have. */
+        DIFFERS
+    }
+
+    /**
+     * What a replica told.
+     *
+     * @param index of the entry behind which the digest was taken; 0 with a problem
+     * @param digest empty with a problem
+     * @param problem why there is no digest; else empty
+     */
+    public record Told(String node, long index, String digest, String problem) {
+        static Told nothing(String node, String problem) {
+            return new Told(node, 0, "", problem);
+        }
+    }
+
+    /** What a replica told, and what follows from that beside the others. */
+    public record Finding(Told told, Verdict verdict) {}
+
+    /** Compares those that are at the index where most are. */
+    static Verification of(String group, List<Told> all) {
+        List<Told> digests =
+                all.stream().filter(told -> told.problem().isEmpty()).toList();
+        long index = mostFrequent(digests.stream().map(Told::index))
+                .map(Map.Entry::getKey)
+                .orElse(0L);
+        List<Told> there =
+                digests.stream().filter(told -> told.index() == index).toList();
+        // One alone is equal to itself, which says nothing where there are others.
+        List<Told> compared = there.size() < Math.min(2, all.size()) ? List.of() : there;
+        Optional<String> right = mostFrequent(compared.stream().map(Told::digest))
+                .filter(most -> 2 * most.getValue() > compared.size())
+                .map(Map.Entry::getKey);
+        return new Verification(
+                group,
+                all.stream()
+                        .map(told -> new Finding(told, verdictOf(told, compared, right)))
+                        .toList());
+    }
+
+    private static Verdict verdictOf(Told told, List<Told> compared, Optional<String> right) {
+        if (!compared.contains(told)) {
+            return Verdict.NOT_COMPARED;
+        }
+        return right.equals(Optional.of(told.digest())) ? Verdict.EQUAL : Verdict.DIFFERS;
+    }
+
+    private static <T> Optional<Map.Entry<T, Long>> mostFrequent(Stream<T> values) {
+        return values.collect(groupingBy(Function.<T>identity(), counting())).entrySet().stream()
+                .max(Map.Entry.comparingByValue());
+    }
+
+    /** The worst of the replicas' verdicts. */
+    public Verdict verdict() {
+        return replicas.stream().map(Finding::verdict).max(Verdict::compareTo).orElse(Verdict.NOT_COMPARED);
+    }
+
+    /** The nodes whose replicas came out so. */
+    public List<String> nodes(Verdict verdict) {
+        return replicas.stream()
+                .filter(finding -> finding.verdict() == verdict)
+                .map(finding -> finding.told().node())
+                .toList();
+    }
+}

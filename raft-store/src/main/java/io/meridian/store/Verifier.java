@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.meridian.proto.DigestAnswer;
+import io.meridian.proto.DigestRequest;
+import io.meridian.proto.StorePeerGrpc;
+import io.meridian.store.Verification.Told;
+import io.meridian.store.Verification.Verdict;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Compares all replicas of a group at one index, while it is used. Any node can; safe for any thread. */
+public final class Verifier {
+    /** How far ahead the moment is: every node must have been connected to, and asked, before it comes. */
+    private static final long AHEAD_MILLIS = 1_500;
+
+    /** A replica that saves a snapshot just then, or was asked too late, may do better the next time. */
+    private static final int TRIES = 2;
+
+    /** A state is added up at about the pace of saving it; this ends the wait for a node that hangs. */
+    private static final long ANSWER_MINUTES = 30;
+
+    private static final long STALE_MILLIS = 5_000;
+    private static final int ANSWER_BYTES_MAX = 1 << 16;
+
+    private final Store store;
+
+    public Verifier(Store store) {
+        this.store = store;
+    }
+
+    /** Compares the replicas of this one's group. Blocks for some seconds, and as long as the slowest adds up. */
+    public Verification verify(Replica replica) throws InterruptedException {
+        Verification found = compare(replica, AHEAD_MILLIS);
+        for (int tries = 2; tries <= TRIES && found.verdict() == Verdict.NOT_COMPARED; tries++) {
+            found = compare(replica, tries * AHEAD_MILLIS);
+        }
+        return found;
+    }
+
+    private Verification compare(Replica replica, long aheadMillis) throws InterruptedException {
+        List<String> nodes = replica.membership().nodes();
+        long now = replica.freshnessAnswers().timeMicros().orElse(0) / 1_000;
+        // Else each replica would wait in vain for an entry.
+        if (now == 0 || replica.status().stalenessMillis().orElse(Long.MAX_VALUE) > STALE_MILLIS) {
+            String problem = "node " + store.node() + " does not hear from a leader of the group";
+            return Verification.of(
+                    replica.group(),
+                    nodes.stream().map(node -> Told.nothing(node, problem)).toList());
+        }
+        long moment = now + aheadMillis;
+        List<ManagedChannel> channels = new ArrayList<>();
+        try {
+            Map<String, Future<DigestAnswer>> answers = new LinkedHashMap<>();
+            for (String node : nodes) {
+                answers.put(
+                        node,
+                        node.equals(store.node())
+                                ? answer(replica, moment)
+                                : ask(node, replica.group(), moment, channels));
+            }
+            List<Told> all = new ArrayList<>();
+            for (Map.Entry<String, Future<DigestAnswer>> answer : answers.entrySet()) {
+                all.add(await(answer.getKey(), answer.getValue()));
+            }
+            return Verification.of(replica.group(), all);
+        } finally {
+            channels.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+
+    /** What a replica of this node answers; never fails. */
+    static CompletableFuture<DigestAnswer> answer(Replica replica, long momentMillis) {
+        return replica.digestPoint().at(momentMillis).handle((digest, failed) -> {
+            if (failed != null) {
+                return problem(
+                        failed instanceof DigestPoint.NotTaken
+                                ? String.valueOf(failed.getMessage())
+                                : failed.toString());
+            }
+            return DigestAnswer.newBuilder()
+                    .setIndex(digest.index())
+                    .setDigest(digest.value().toString())
+                    .build();
+        });
+    }
+
+    private static DigestAnswer problem(String what) {
+        return DigestAnswer.newBuilder().setProblem(what).build();
+    }
+
+    private Future<DigestAnswer> ask(String node, String group, long momentMillis, List<ManagedChannel> opened) {
+        ManagedChannel channel = store.channels().open(node, ANSWER_BYTES_MAX).orElse(null);
+        if (channel == null) {
+            return CompletableFuture.completedFuture(problem("its address is not known"));
+        }
+        opened.add(channel);
+        return StorePeerGrpc.newFutureStub(channel)
+                .digest(DigestRequest.newBuilder()
+                        .setHello(store.transport().self().helloTo(node))
+                        .setGroup(group)
+                        .setMomentMillis(momentMillis)
+                        .build());
+    }
+
+    private static Told await(String node, Future<DigestAnswer> answer) throws InterruptedException {
+        try {
+            DigestAnswer told = answer.get(ANSWER_MINUTES, TimeUnit.MINUTES);
+            return new Told(node, told.getIndex(), told.getDigest(), told.getProblem());
+        } catch (TimeoutException hangs) {
+            return Told.nothing(node, "it has not answered for " + ANSWER_MINUTES + " minutes");
+        } catch (ExecutionException failed) {
+            Status status = Status.fromThrowable(failed);
+            return Told.nothing(
+                    node,
+                    status.getCode() == Status.Code.UNIMPLEMENTED
+                            ? "its version cannot do this"
+                            : "it does not answer: " + status.getDescription());
+        }
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static io.meridian.store.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Command.Mutation;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Family;
+import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.value.StringValue;
+import io.meridian.store.Verification.Told;
+import io.meridian.store.Verification.Verdict;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class VerifierTest {
+    @TempDir
+    Path directory;
+
+    /** Tries again while fewer than so many are compared: on a busy machine a node may be asked too late. */
+    private static Verification verify(StoreCluster cluster, String asked, int compared) {
+        AtomicReference<Verification> found = new AtomicReference<>();
+        eventually(compared + " are compared", () -> {
+            try {
+                found.set(new Verifier(cluster.running(asked).store()).verify(cluster.replica(asked)));
+            } catch (InterruptedException interrupted) {
+                throw new IllegalStateException(interrupted);
+            }
+            return found.get().replicas().size()
+                            - found.get().nodes(Verdict.NOT_COMPARED).size()
+                    == compared;
+        });
+        return found.get();
+    }
+
+    @Test
+    void replicasAreComparedAtOneIndexWhileClientsWriteAndWhenNobodyDoes() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            AtomicBoolean isOver = new AtomicBoolean();
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                    () -> {
+                        TestClient client = new TestClient();
+                        while (!isOver.get()) {
+                            client.run(cluster, "INCR n");
+                        }
+                    },
+                    Thread::startVirtualThread);
+            Verification busy = verify(cluster, "far", 4);
+            isOver.set(true);
+            TestClient.get(writer);
+
+            Verification idle = verify(cluster, "b", 4);
+
+            assertThat(busy.verdict()).isEqualTo(Verdict.EQUAL);
+            assertThat(idle.nodes(Verdict.EQUAL)).containsExactly("a", "b", "c", "far");
+            assertThat(idle.replicas().getFirst().told().digest())
+                    .isNotEqualTo(busy.replicas().getFirst().told().digest());
+        }
+    }
+
+    @Test
+    void aReplicaThatDiffersIsNamedAlsoWhereItLeadsAndAnotherIsDown() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of("far", "gone"))) {
+            cluster.nodes().forEach(node -> cluster.version(node, storing(node.equals("a") ? "wrong" : "right")));
+            cluster.startAll();
+            cluster.lead("a");
+            new TestClient(storing("right")).run(cluster, "STORE");
+            cluster.stop("gone");
+
+            Verification found = verify(cluster, "a", 4);
+
+            assertThat(found.verdict()).isEqualTo(Verdict.DIFFERS);
+            assertThat(found.nodes(Verdict.DIFFERS)).containsExactly("a");
+            assertThat(found.nodes(Verdict.NOT_COMPARED)).containsExactly("gone");
+            assertThat(found.replicas().getLast().told().problem()).startsWith("it does not answer");
+        }
+    }
+
+    /** A version with a command that stores this value. */
+    private static CommandTable storing(String value) {
+        List<Command> rows = new ArrayList<>(AllCommands.TABLE.commands());
+        rows.add(Family.GENERIC.write("STORE", 1, KeySpec.NONE, "1.0.0", _ -> (Mutation) (keys, _) -> {
+            keys.put(Bytes.of("k"), new StringValue(Bytes.of(value)), KeyspaceView.NEVER);
+            return Reply.OK;
+        }));
+        return new CommandTable(rows, AllCommands.TABLE.levels(), AllCommands.TABLE.values());
+    }
+
+    @Test
+    void aReplicaThatIsAskedBehindTheMomentTellsNoDigest() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+
+            assertThat(TestClient.get(Verifier.answer(cluster.leader(), 1)).getProblem())
+                    .isEqualTo("it was asked too late");
+        }
+    }
+
+    @Test
+    void digestsOfDifferentIndexesAreNeverCompared() {
+        Verification found = Verification.of(
+                "g", List.of(new Told("a", 7, "x", ""), new Told("b", 8, "y", ""), new Told("c", 7, "x", "")));
+
+        assertThat(found.verdict()).isEqualTo(Verdict.NOT_COMPARED);
+        assertThat(found.nodes(Verdict.EQUAL)).containsExactly("a", "c");
+    }
+
+    @Test
+    void oneAloneIsEqualOnlyWhereThereIsNoOther() {
+        Told alone = new Told("a", 7, "x", "");
+
+        assertThat(Verification.of("g", List.of(alone)).verdict()).isEqualTo(Verdict.EQUAL);
+        assertThat(Verification.of("g", List.of(alone, Told.nothing("b", "down")))
+                        .nodes(Verdict.EQUAL))
+                .isEmpty();
+    }
+
+    @Test
+    void withoutAMajorityNobodyIsTakenToBeRight() {
+        Verification found = Verification.of(
+                "g", List.of(new Told("a", 7, "x", ""), new Told("b", 7, "y", ""), Told.nothing("c", "down")));
+
+        assertThat(found.nodes(Verdict.DIFFERS)).containsExactly("a", "b");
+    }
+}
