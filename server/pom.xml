@@ -110,6 +110,11 @@
       <artifactId>redisson</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The JSON that orders answer. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -17,8 +17,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -32,16 +35,16 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code meridian admin ...}. */
 @Command(
         name = "admin",
-        description = "Changes a running cluster.",
+        description = "Changes or checks a running cluster.",
         mixinStandardHelpOptions = true,
-        subcommands = {AdminCommand.ReplaceNode.class, AdminCommand.HandOver.class})
+        subcommands = {AdminCommand.ReplaceNode.class, AdminCommand.HandOver.class, AdminCommand.Verify.class})
 final class AdminCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create(); // picocli puts the real one here
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: replace-node or hand-over");
+        throw new ParameterException(spec.commandLine(), "a command is missing: replace-node, hand-over or verify");
     }
 
     /** {@code meridian admin replace-node}. */
@@ -86,6 +89,28 @@ final class AdminCommand implements Runnable {
         }
     }
 
+    /** {@code meridian admin verify}. */
+    @Command(
+            name = "verify",
+            description = "Compares the data of all replicas of each group at one index, while the cluster is used.",
+            mixinStandardHelpOptions = true,
+            footer = {"", "Ends with 65 when replicas differ, and with 69 when some could not be compared."})
+    static final class Verify extends Order {
+        @Option(names = "--json", description = "Prints an array with an object for each replica, not a table.")
+        private boolean asJson;
+
+        @Override
+        String path() {
+            return Orders.VERIFY + "?run=" + UUID.randomUUID() + (asJson ? "&json" : "");
+        }
+
+        @Override
+        PrintWriter progress(CommandLine line) {
+            // The outcome alone is what another program reads.
+            return line.getErr();
+        }
+    }
+
     /** An address as in the configuration; {@code http://} may stand in front of it, as in an address for curl. */
     static final class AdminAddress implements ITypeConverter<HostPort> {
         @Override
@@ -118,6 +143,11 @@ final class AdminCommand implements Runnable {
         private @Nullable HostPort admin;
 
         abstract String path();
+
+        /** Where to tell how far the order is, before its outcome. */
+        PrintWriter progress(CommandLine line) {
+            return line.getOut();
+        }
 
         /** Called where the very first answer says that the order is carried out. */
         void tellThatNothingWasToDo(PrintWriter out) {}
@@ -171,22 +201,26 @@ final class AdminCommand implements Runnable {
             for (boolean isFirst = true; ; isFirst = false) {
                 HttpResponse<String> answer = client.send(order, HttpResponse.BodyHandlers.ofString());
                 String text = answer.body().strip();
-                switch (answer.statusCode()) {
-                    case 200, 202 -> {
-                        if (!text.equals(told)) {
-                            out.println(text);
-                            out.flush();
-                            told = text;
-                        }
-                        if (answer.statusCode() == 200) {
-                            if (isFirst) {
-                                tellThatNothingWasToDo(out);
-                                out.flush();
-                            }
-                            return ExitCode.OK;
-                        }
+                OptionalInt exit =
+                        switch (answer.statusCode()) {
+                            case 202 -> OptionalInt.empty();
+                            case 200 -> OptionalInt.of(ExitCode.OK);
+                            case 422 -> OptionalInt.of(ExitCode.DATA);
+                            case 424 -> OptionalInt.of(ExitCode.UNAVAILABLE);
+                            default -> throw new StartException(ExitCode.UNAVAILABLE, text);
+                        };
+                if (!text.equals(told)) {
+                    PrintWriter to = exit.isPresent() ? out : progress(spec.commandLine());
+                    to.println(text);
+                    to.flush();
+                    told = text;
+                }
+                if (exit.isPresent()) {
+                    if (isFirst) {
+                        tellThatNothingWasToDo(out);
+                        out.flush();
                     }
-                    default -> throw new StartException(ExitCode.UNAVAILABLE, text);
+                    return exit.getAsInt();
                 }
                 Thread.sleep(PAUSE_MILLIS); // the cluster does not report progress by itself: the order is given again
             }

@@ -25,6 +25,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,7 +172,8 @@ final class MeridianTest {
                 new Orders.Progress(Orders.State.DONE, "us-2 votes\n"),
                 new Orders.Progress(Orders.State.DONE, "us-2 votes\n"),
                 new Orders.Progress(Orders.State.REFUSED, "too few\n")));
-        Orders orders = new Orders(Orders.credential(""), name -> answers.remove(), answers::remove);
+        Orders orders = new Orders(
+                Orders.credential(""), name -> answers.remove(), answers::remove, (_, _) -> answers.remove());
         String[] line = {"admin", "replace-node", "us-2", "--config", file.toString(), "--admin", ""};
         try (AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", orders)) {
             line[6] = "http://" + node.address();
@@ -190,10 +192,34 @@ final class MeridianTest {
     }
 
     @Test
+    void aVerificationPrintsItsOutcomeAloneAndEndsByIt() throws Exception {
+        Deque<Orders.State> states = new ArrayDeque<>(
+                List.of(Orders.State.UNDER_WAY, Orders.State.FAILED, Orders.State.INCOMPLETE, Orders.State.DONE));
+        List<String> runs = new CopyOnWriteArrayList<>();
+        Orders.Progress refused = new Orders.Progress(Orders.State.REFUSED, "another order");
+        Orders orders = new Orders(Orders.credential(""), _ -> refused, () -> refused, (run, asJson) -> {
+            runs.add(run);
+            Orders.State state = states.remove();
+            return new Orders.Progress(state, state + " " + asJson);
+        });
+        try (AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", orders)) {
+            String address = "" + node.address();
+
+            assertThat(run("admin", "verify", "--json", "--admin", address)).isEqualTo(ExitCode.DATA);
+            assertThat(run("admin", "verify", "--admin", address)).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(run("admin", "verify", "--admin", address)).isZero();
+
+            assertThat(out.toString().lines()).containsExactly("FAILED true", "INCOMPLETE false", "DONE false");
+            assertThat(err.toString().lines()).containsExactly("UNDER_WAY true");
+            assertThat(runs.get(0)).isEqualTo(runs.get(1)).isNotEqualTo(runs.get(2));
+        }
+    }
+
+    @Test
     void anOrderNeedsAConfigurationOnlyForThePeerSecret() throws Exception {
         Orders.Progress done = new Orders.Progress(Orders.State.DONE, "another node leads\n");
         for (String secret : List.of("", "5ec4e7")) {
-            Orders orders = new Orders(Orders.credential(secret), name -> done, () -> done);
+            Orders orders = new Orders(Orders.credential(secret), name -> done, () -> done, (_, _) -> done);
             try (AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", orders)) {
                 for (String address : List.of("" + node.address(), "http://" + node.address() + "/")) {
                     assertThat(run("admin", "hand-over", "--admin", address))

@@ -19,6 +19,7 @@ final class AdminEndpoints {
     private static final String TEXT_TYPE = "text/plain; charset=utf-8";
     private static final int SCRAPES_MAX = 4;
     private static final int ORDERS_MAX = 4;
+    private static final List<String> ORDER_PATHS = List.of(Orders.REPLACE_NODE, Orders.HAND_OVER, Orders.VERIFY);
 
     /** An answer as a whole. */
     record Answer(HttpResponseStatus status, String type, String body) {
@@ -43,8 +44,7 @@ final class AdminEndpoints {
     CompletionStage<Answer> answer(HttpMethod method, String uri, @Nullable String authorization) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
-            boolean isOrder =
-                    query.path().equals(Orders.REPLACE_NODE) || query.path().equals(Orders.HAND_OVER);
+            boolean isOrder = ORDER_PATHS.contains(query.path());
             boolean isPost = method.equals(HttpMethod.POST);
             if (isOrder && isPost) {
                 return obey(query, authorization);
@@ -75,19 +75,34 @@ final class AdminEndpoints {
                     HttpResponseStatus.UNAUTHORIZED,
                     "this takes the peer secret of the node's cluster: name the node's configuration with --config\n"));
         }
-        List<String> names = query.parameters().getOrDefault("name", List.of());
-        boolean isHandOver = query.path().equals(Orders.HAND_OVER);
-        if (!isHandOver && names.size() != 1) {
-            return now(Answer.text(HttpResponseStatus.BAD_REQUEST, "one node is wanted, as in ?name=us-east-1\n"));
+        Supplier<Orders.Progress> order = orders.handOver();
+        if (query.path().equals(Orders.REPLACE_NODE)) {
+            List<String> names = query.parameters().getOrDefault("name", List.of());
+            if (names.size() != 1) {
+                return now(Answer.text(HttpResponseStatus.BAD_REQUEST, "one node is wanted, as in ?name=us-east-1\n"));
+            }
+            order = () -> orders.replaceNode().apply(names.getFirst());
+        } else if (query.path().equals(Orders.VERIFY)) {
+            List<String> runs = query.parameters().getOrDefault("run", List.of());
+            if (runs.size() != 1) {
+                return now(Answer.text(HttpResponseStatus.BAD_REQUEST, "a new word is wanted, as in ?run=monday\n"));
+            }
+            order = () ->
+                    orders.verify().run(runs.getFirst(), query.parameters().containsKey("json"));
         }
+        return carryOut(order);
+    }
+
+    private CompletionStage<Answer> carryOut(Supplier<Orders.Progress> order) {
         return beside("orders", underWay, () -> {
-            Orders.Progress progress =
-                    isHandOver ? orders.handOver().get() : orders.replaceNode().apply(names.getFirst());
+            Orders.Progress progress = order.get();
             return Answer.text(
                     switch (progress.state()) {
                         case REFUSED -> HttpResponseStatus.CONFLICT;
                         case UNDER_WAY -> HttpResponseStatus.ACCEPTED;
                         case DONE -> HttpResponseStatus.OK;
+                        case INCOMPLETE -> HttpResponseStatus.FAILED_DEPENDENCY;
+                        case FAILED -> HttpResponseStatus.UNPROCESSABLE_ENTITY;
                     },
                     progress.text());
         });

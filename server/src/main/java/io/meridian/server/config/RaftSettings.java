@@ -14,7 +14,8 @@ public record RaftSettings(
         long snapshotLogBytes,
         long snapshotLogBytesMax,
         int snapshotLogPercent,
-        int levelMax) {
+        int levelMax,
+        Duration verifyInterval) {
     static RaftSettings of(Values values) {
         return new RaftSettings(
                 values.get(Settings.ELECTION),
@@ -22,6 +23,7 @@ public record RaftSettings(
                 values.get(Settings.SNAPSHOT_LOG_BYTES),
                 values.get(Settings.SNAPSHOT_LOG_BYTES_MAX),
                 values.get(Settings.SNAPSHOT_LOG_PERCENT),
-                values.get(Settings.LEVEL_MAX));
+                values.get(Settings.LEVEL_MAX),
+                values.get(Settings.VERIFY_INTERVAL));
     }
 }

@@ -288,6 +288,11 @@ final class Settings {
                     + " region, or more.");
     static final Setting<Duration> SNAPSHOT_INTERVAL = row(
             "raft.snapshot-interval", Type.duration("1s", "7d"), "30m", "How often a group is saved as a snapshot.");
+    static final Setting<Duration> VERIFY_INTERVAL = row(
+            "raft.verify-interval",
+            Type.duration("1s", "365d"),
+            "6h",
+            "How often a leader has all replicas of its group compared, as by `admin verify`.");
     static final Setting<Long> SNAPSHOT_LOG_BYTES = row(
             "raft.snapshot-log-bytes",
             Type.bytes("1MiB", "1TiB"),
@@ -382,6 +387,7 @@ final class Settings {
             SNAPSHOT_LOG_PERCENT,
             SNAPSHOT_LOG_BYTES_MAX,
             LEVEL_MAX,
+            VERIFY_INTERVAL,
             EVENT_LOOPS,
             LOG_LEVEL,
             LOG_FORMAT);

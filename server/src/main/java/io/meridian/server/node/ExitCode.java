@@ -4,6 +4,7 @@ package io.meridian.server.node;
 /** The codes with which the process ends; the numbers are those of BSD's sysexits.h. */
 public final class ExitCode {
     public static final int OK = 0;
+    public static final int DATA = 65;
     /** An address or the data directory is in use, or no node answers. */
     public static final int UNAVAILABLE = 69;
     /** The program itself has a fault. */

@@ -46,6 +46,7 @@ public final class Node implements AutoCloseable {
     private final Meters meters;
     private String endpoints = "none";
     private volatile @Nullable Serving serving;
+    private volatile @Nullable Verifications verifications;
     private @Nullable AdminServer admin;
     // Why the node is not ready; empty while it serves. The admin port, which opens first and closes last, shows it.
     private volatile String notServing = "is starting";
@@ -92,6 +93,10 @@ public final class Node implements AutoCloseable {
         started("frontends and store", serving);
         serving.checks(health);
         measure(serving);
+        Verifications verifying =
+                new Verifications(serving.store(), config.raft().verifyInterval(), meters);
+        verifications = verifying;
+        started("verifications", verifying);
         notServing = "";
         endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + admin.address();
     }
@@ -100,7 +105,15 @@ public final class Node implements AutoCloseable {
         return new Orders(
                 Orders.credential(config.peerSecret().map(AccessToken::sha256).orElse("")),
                 this::replaceNode,
-                this::handOver);
+                this::handOver,
+                this::verify);
+    }
+
+    private Orders.Progress verify(String run, boolean asJson) {
+        Verifications now = verifications;
+        return now == null
+                ? new Orders.Progress(Orders.State.UNDER_WAY, "node " + config.node() + " is starting\n")
+                : now.run(run, asJson);
     }
 
     private Orders.Progress replaceNode(String name) {

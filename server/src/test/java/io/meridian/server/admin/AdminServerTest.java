@@ -41,7 +41,8 @@ final class AdminServerTest {
                         default -> Orders.State.REFUSED;
                     },
                     "node " + name + "\n"),
-            () -> new Orders.Progress(Orders.State.DONE, "another node leads\n"));
+            () -> new Orders.Progress(Orders.State.DONE, "another node leads\n"),
+            (_, _) -> new Orders.Progress(Orders.State.DONE, "all are equal\n"));
 
     private final Health health = new Health();
     private final AtomicReference<Optional<String>> diskProblem = new AtomicReference<>(Optional.empty());

@@ -143,9 +143,10 @@ final class ConfigLoaderTest {
                         10_000,
                         64L << 20,
                         256L << 20));
+        Duration verify = Duration.ofHours(6);
         assertThat(config.raft())
                 .isEqualTo(new RaftSettings(
-                        Duration.ofMillis(1_500), Duration.ofMinutes(30), 256L << 20, 16L << 30, 50, 0));
+                        Duration.ofMillis(1_500), Duration.ofMinutes(30), 256L << 20, 16L << 30, 50, 0, verify));
         assertThat(config.eventLoops()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(config.catalog().anonymous()).isEmpty();
         assertThat(config.catalog().databases())

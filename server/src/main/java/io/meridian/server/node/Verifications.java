@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.server.admin.Orders;
+import io.meridian.server.admin.Orders.Progress;
+import io.meridian.server.admin.Orders.State;
+import io.meridian.server.metrics.Meters;
+import io.meridian.store.Replica;
+import io.meridian.store.Store;
+import io.meridian.store.Verification;
+import io.meridian.store.Verification.Verdict;
+import io.meridian.store.Verifier;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the replicas of a node's groups compared, at an operator's word and from time to time, and raises the alarm. One
+ * group at a time, on a thread of its own; safe for any thread.
+ */
+final class Verifications implements Orders.Verify, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Verifications.class);
+    private static final int RUNS_KEPT = 8;
+
+    private final Verifier verifier;
+    private final List<Replica> replicas;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("verify").factory());
+    // By group: the nodes that were found to differ, and not found equal since.
+    private final Map<String, Set<String>> differing = new ConcurrentHashMap<>();
+    // By group: when this node last found all replicas equal, in seconds since the epoch.
+    private final Map<String, Long> equalSeconds = new ConcurrentHashMap<>();
+    // The last ones that operators have ordered, by name, the oldest first; guarded by the monitor.
+    private final LinkedHashMap<String, Run> ordered = new LinkedHashMap<>();
+
+    private record Run(List<Verification> found, Future<?> end) {}
+
+    /** Begins to verify, each interval, the groups that this node leads then. */
+    Verifications(Store store, Duration interval, Meters meters) {
+        this.verifier = new Verifier(store);
+        this.replicas = store.replicas().stream()
+                .sorted(Comparator.comparing(Replica::group))
+                .toList();
+        for (Replica replica : replicas) {
+            String group = replica.group();
+            meters.gauge(
+                    "meridian.group.differing.replicas",
+                    "Replicas that this node found to differ from the others, and not equal since.",
+                    Map.of("group", group),
+                    () -> differing.getOrDefault(group, Set.of()).size());
+            meters.gauge(
+                    "meridian.group.verified.timestamp.seconds",
+                    "When this node last found all replicas equal; 0 for never.",
+                    Map.of("group", group),
+                    () -> equalSeconds.getOrDefault(group, 0L));
+        }
+        long millis = interval.toMillis();
+        var _ = thread.scheduleWithFixedDelay(this::verifyDue, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void verifyDue() {
+        for (Replica replica : replicas) {
+            // An alarm is looked after by the node that raised it: else it would stay when another one leads.
+            if (replica.isLeader()
+                    || !differing.getOrDefault(replica.group(), Set.of()).isEmpty()) {
+                try {
+                    var _ = verify(replica);
+                } catch (InterruptedException closing) {
+                    return;
+                } catch (RuntimeException failed) {
+                    LOG.error("group {} could not be verified", replica.group(), failed);
+                }
+            }
+        }
+    }
+
+    private Verification verify(Replica replica) throws InterruptedException {
+        Verification found = verifier.verify(replica);
+        Set<String> nodes = new HashSet<>(differing.getOrDefault(found.group(), Set.of()));
+        List<String> equal = found.nodes(Verdict.EQUAL);
+        // A few may be equal among themselves, and be the very ones that differed from the others.
+        if (2 * equal.size() > found.replicas().size()) {
+            equal.forEach(nodes::remove);
+        }
+        nodes.addAll(found.nodes(Verdict.DIFFERS));
+        differing.put(found.group(), Set.copyOf(nodes));
+        switch (found.verdict()) {
+            case EQUAL -> equalSeconds.put(found.group(), System.currentTimeMillis() / 1_000);
+            case NOT_COMPARED ->
+                LOG.warn(
+                        "group {}: the replicas on {} were not compared",
+                        found.group(),
+                        found.nodes(Verdict.NOT_COMPARED));
+            case DIFFERS ->
+                LOG.error(
+                        "group {}: the replicas on {} differ from the others\n{}",
+                        found.group(),
+                        found.nodes(Verdict.DIFFERS),
+                        VerificationPage.table(List.of(found)).stripTrailing());
+        }
+        return found;
+    }
+
+    @Override
+    public synchronized Progress run(String name, boolean asJson) {
+        Run run = ordered.get(name);
+        if (run == null) {
+            if (!ordered.isEmpty() && !ordered.lastEntry().getValue().end().isDone()) {
+                return new Progress(State.UNDER_WAY, "waits for a verification that was ordered before\n");
+            }
+            if (ordered.size() == RUNS_KEPT) {
+                var _ = ordered.pollFirstEntry();
+            }
+            run = begin();
+            ordered.put(name, run);
+        }
+        return switch (run.end().state()) {
+            case RUNNING ->
+                new Progress(
+                        State.UNDER_WAY,
+                        "%d of %d groups are compared\n".formatted(run.found().size(), replicas.size()));
+            case FAILED -> new Progress(State.REFUSED, "it failed: " + run.end().exceptionNow() + "\n");
+            case CANCELLED -> new Progress(State.REFUSED, "the node stops\n");
+            case SUCCESS -> outcome(run.found(), asJson);
+        };
+    }
+
+    private Run begin() {
+        List<Verification> found = new CopyOnWriteArrayList<>();
+        Future<?> end = thread.submit(() -> {
+            for (Replica replica : replicas) {
+                found.add(verify(replica));
+            }
+            return found;
+        });
+        return new Run(found, end);
+    }
+
+    private static Progress outcome(List<Verification> found, boolean asJson) {
+        Verdict worst = found.stream()
+                .map(Verification::verdict)
+                .max(Verdict::compareTo)
+                .orElse(Verdict.EQUAL);
+        State state =
+                switch (worst) {
+                    case EQUAL -> State.DONE;
+                    case NOT_COMPARED -> State.INCOMPLETE;
+                    case DIFFERS -> State.FAILED;
+                };
+        return new Progress(state, asJson ? VerificationPage.json(found) : VerificationPage.table(found));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.geo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas of two regions are compared, by an order over the admin port and by themselves. */
+final class VerifyIT {
+    private static final ClusterPlan PLAN = new ClusterPlan(List.of("us", "eu"), 1, 0, "");
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void close() {
+        http.close();
+    }
+
+    @Test
+    void anOrderNamesEachReplicaAndThoseThatAreNotThere() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+                Client client = cluster.client("eu-1")) {
+            assertThat(client.run("SET k v")).isEqualTo("OK");
+
+            HttpResponse<String> all = verify(cluster.adminUrl("us-1"), "&json");
+
+            assertThat(all.statusCode()).as(all.body()).isEqualTo(200);
+            JsonNode replicas = new ObjectMapper().readTree(all.body());
+            assertThat(replicas.findValuesAsText("verdict")).hasSize(4).containsOnly("equal");
+            assertThat(replicas.findValuesAsText("group")).containsExactly("eu/0", "eu/0", "us/0", "us/0");
+
+            cluster.kill("eu-1");
+            HttpResponse<String> some = verify(cluster.adminUrl("us-1"), "");
+
+            assertThat(some.statusCode()).isEqualTo(424);
+            assertThat(some.body())
+                    .containsPattern("\nus/0 +us-1 +[0-9]+ +[0-9a-f]{32} +not compared\n")
+                    .containsPattern("\nus/0 +eu-1 +- +- +not compared: it does not answer");
+        }
+    }
+
+    @Test
+    void aLeaderVerifiesItsGroupByItself() throws Exception {
+        Pattern verified =
+                Pattern.compile("meridian_group_verified_timestamp_seconds\\{[^}]*group=\"us/0\"[^}]*} [1-9]");
+        try (LocalCluster cluster = LocalCluster.start(PLAN.with("raft: {verify-interval: 1s}"), folder)) {
+            HttpRequest metrics = HttpRequest.newBuilder(URI.create(cluster.adminUrl("us-1") + "/metrics"))
+                    .build();
+
+            Await.until(
+                    "it is verified",
+                    () -> verified.matcher(send(metrics).body()).find());
+
+            assertThat(send(metrics).body())
+                    .containsPattern("meridian_group_differing_replicas\\{[^}]*group=\"us/0\"[^}]*} 0");
+        }
+    }
+
+    private HttpResponse<String> verify(String admin, String more) {
+        HttpRequest order = HttpRequest.newBuilder(URI.create(admin + "/verify?run=" + UUID.randomUUID() + more))
+                .header("Authorization", "Bearer none")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        AtomicReference<HttpResponse<String>> answer = new AtomicReference<>();
+        Await.until("it is done", () -> answer.updateAndGet(_ -> send(order)).statusCode() != 202);
+        return answer.get();
+    }
+
+    private HttpResponse<String> send(HttpRequest request) {
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        } catch (InterruptedException interrupted) {
+            throw new AssertionError(interrupted);
+        }
+    }
+}
