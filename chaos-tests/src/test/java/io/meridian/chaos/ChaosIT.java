@@ -39,7 +39,10 @@ class ChaosIT {
         try (Versions versions = Versions.make(out);
                 Cluster cluster = new ProcessCluster(
                         ClusterLayout.of(3, 2), launcher.orElseThrow(), versions.distributions(), out)) {
-            List<Fault> faults = FaultTable.of(cluster);
+            // While a voter is replaced, for half a minute, none can be upgraded; the other run has that.
+            List<Fault> faults = FaultTable.of(cluster).stream()
+                    .filter(fault -> !fault.name().equals("replace voter"))
+                    .toList();
             List<Fault> upgrade = faults.stream().filter(Fault::isOnce).toList();
             keepsEveryPromise(cluster, new ChaosScenario.Settings(UNDER_FAULTS, seed, out, faults, upgrade, true));
         }
