@@ -85,8 +85,8 @@ final class Intake {
             // The sender has already applied the entry that raises the level: so will this replica.
             return new Refusal(Outcome.NOT_APPLIED, "needs group level " + waiting.bundle.groupLevel());
         }
-        long taken = waitingBytes.get();
-        if (taken > 0 && taken + waiting.bytes > waitingBytesMax) {
+        // Whatever its length: else short bundles would always go before a long one.
+        if (waitingBytes.get() >= waitingBytesMax) {
             return new Refusal(Outcome.NOT_APPLIED, "busy");
         }
         return null;

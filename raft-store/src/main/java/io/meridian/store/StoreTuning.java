@@ -9,7 +9,7 @@ import io.meridian.store.memory.MemoryRules;
  * @param electionTimeoutMillis a follower that hears nothing from its leader for so long calls for an election
  * @param entriesInFlightMax entries of one group proposed and not yet applied; more bundles gather meanwhile
  * @param congestedBytes bytes of bundles waiting in one group above which {@link Replica#isCongested()} says so
- * @param waitingBytesMax bytes above which further bundles are refused; one bundle is always taken when none waits
+ * @param waitingBytesMax bytes from which on further bundles are refused; the last one taken may go beyond it
  * @param entryDeadlineMillis an entry that JRaft never answers for is given up as unknown after this time
  * @param readDeadlineMillis a linearizable read that gets no answer fails after this time
  * @param snapshots when a replica saves its next snapshot

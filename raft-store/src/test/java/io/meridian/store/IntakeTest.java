@@ -33,6 +33,17 @@ final class IntakeTest {
     }
 
     @Test
+    void aLongBundleIsTakenWheneverAShortOneWouldBe() {
+        Waiting first = waiting(one, "SET k 1");
+        Intake intake = new Intake(2 * first.bytes, () -> GroupLevels.BASE);
+        assertThat(intake.take(first, true)).isNull();
+
+        assertThat(intake.take(waiting(other, "SET k " + "v".repeat(1_000)), true))
+                .isNull();
+        assertThat(intake.take(waiting(one, "SET k 2"), true)).isEqualTo(BUSY);
+    }
+
+    @Test
     void bundlesAreTakenUpToTheBoundAndAgainOnceOneIsDone() {
         Waiting first = waiting(one, "SET k 1");
         Intake intake = new Intake(2 * first.bytes, () -> GroupLevels.BASE);
