@@ -41,9 +41,9 @@ public record Limits(
         return (int) Math.min(Math.min(httpBodyBytes, COMMAND_BYTES_MAX), carriedBytes(heapBytes, nodes));
     }
 
-    /** What may wait at a group's leader: the longest write, and half as much beside it, so that it finds room. */
+    /** What may wait at a group's leader before it takes no more: as much as the longest write. */
     public long waitingBytes(long heapBytes, int nodes) {
-        return Math.min(carriedBytes(heapBytes, nodes) / 2 * 3, WAITING_BYTES_MAX);
+        return Math.min(carriedBytes(heapBytes, nodes), WAITING_BYTES_MAX);
     }
 
     private long carriedBytes(long heapBytes, int nodes) {

@@ -216,7 +216,7 @@ final class Settings {
             "64MiB",
             "The longest body of an HTTP request, the longest sum of the replies to one, and, up to "
                     + COMMAND_BYTES_MAX
-                    + ", the longest transaction. On a small heap a body is at most a 24th of it, or twice"
+                    + ", the longest transaction. On a small heap the first two are at most a 24th of it, or twice"
                     + " `limits.request-bytes`; a transaction a 64th, or `limits.request-bytes`.");
     static final Setting<Long> HTTP_HEADER_BYTES = row(
             "limits.http-header-bytes",

@@ -414,7 +414,7 @@ public final class Serving implements AutoCloseable {
         return new RestLimits(
                 config.limits().requestBytes(),
                 config.limits().replyBytes(),
-                config.limits().httpBodyBytes(Runtime.getRuntime().maxMemory()),
+                config.limits().httpBodyBytes(shared.heapBytes()),
                 config.limits().httpHeaderBytes(),
                 config.limits().pipelineCommands(),
                 limits::connections,

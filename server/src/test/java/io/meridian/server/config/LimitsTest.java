@@ -12,11 +12,11 @@ final class LimitsTest {
     /** All in MiB, by the default settings; nine nodes in 2 GiB are the demo. */
     @ParameterizedTest
     @CsvSource({
-        "512, 1, 10, 15, 21",
-        "1024, 1, 16, 24, 42",
-        "4096, 1, 64, 96, 64",
+        "512, 1, 10, 10, 21",
+        "1024, 1, 16, 16, 42",
+        "4096, 1, 64, 64, 64",
         "65536, 1, 64, 96, 64",
-        "2048, 9, 21, 31, 64"
+        "2048, 9, 21, 21, 20"
     })
     void whatIsCopiedOnItsWayFollowsTheHeap(long heap, int nodes, int transaction, long waiting, int body)
             throws ConfigException {
@@ -26,6 +26,6 @@ final class LimitsTest {
 
         assertThat(limits.transactionBytes(heap << 20, nodes) >> 20).isEqualTo(transaction);
         assertThat(limits.waitingBytes(heap << 20, nodes) >> 20).isEqualTo(waiting);
-        assertThat(limits.httpBodyBytes(heap << 20) >> 20).isEqualTo(body);
+        assertThat(limits.httpBodyBytes((heap << 20) / nodes) >> 20).isEqualTo(body);
     }
 }
