@@ -19,6 +19,7 @@ record FarLearner(Disks disks) implements Fault {
     private static final Pace FAR = new Pace(Duration.ofMillis(75), 4 << 20);
 
     private static final Duration USUAL = Duration.ofSeconds(20);
+    private static final Duration STARTED = Duration.ofMinutes(3);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** How soon a learner that has caught up must have what was committed when it was asked. */
@@ -49,6 +50,8 @@ record FarLearner(Disks disks) implements Fault {
         network.pace(ways, FAR);
         try (Ballast ballast = Ballast.load(cluster, node)) {
             cluster.start(node);
+            // On a busy machine a start takes a minute, which says nothing of how the node catches up.
+            Repair.until(STARTED, () -> Roles.view(cluster, node).isPresent(), () -> node + " answers");
             // Each leader has a snapshot of its own, whose transfer begins anew (ADR 0024).
             Repair.untilUnderOneLeader(
                     PATIENCE,
