@@ -40,6 +40,14 @@ public final class Errors {
 
     public static final Reply.Failure OVERFLOW = new Reply.Failure("ERR increment or decrement would overflow");
 
+    /** The answer of a group that does not serve what it is asked for. */
+    public static final Reply.Failure MOVED =
+            FailureKind.TRYAGAIN.failure("the keys are moving to another group, nothing was applied");
+
+    /** The answer to what would need several groups at once. */
+    public static final Reply.Failure CROSS_REGION =
+            new Reply.Failure("CROSSREGION Keys in request don't have the same home");
+
     private Errors() {}
 
     public static CommandException syntax() {

@@ -20,6 +20,8 @@ public enum FailureKind {
     CLUSTERDOWN("CLUSTERDOWN "),
     /** A node does not have yet what it needs for an answer. */
     LOADING("LOADING "),
+    /** Keys have gone to another group, and nothing was applied. */
+    TRYAGAIN("TRYAGAIN "),
     /** A group takes no writes before somebody has mended something. */
     MISCONF("MISCONF "),
     /** There was too much else to do, or to answer, at once. */

@@ -34,8 +34,7 @@ public record Access(
         long version,
         Optional<Consistency> level,
         Consistency respLevel,
-        Consistency restLevel,
-        String group) {
+        Consistency restLevel) {
     /** The level of a new session through a frontend. */
     Consistency levelFor(Frontend frontend) {
         return level.orElse(frontend == Frontend.RESP ? respLevel : restLevel);

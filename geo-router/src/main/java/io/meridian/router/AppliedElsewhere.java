@@ -57,6 +57,15 @@ final class AppliedElsewhere implements Waits.Wait {
         return own.isOf(incarnation) && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
     }
 
+    /** Of the replies for two groups of a database, the one that holds for both. */
+    static Reply lower(Reply one, Reply other) {
+        return countOf(one) <= countOf(other) ? one : other;
+    }
+
+    private static long countOf(Reply reply) {
+        return ((Reply.Int) (reply instanceof Reply.Array pair ? pair.items().getLast() : reply)).value();
+    }
+
     /** WAITAOF tells first of the home region, where every write that was acknowledged is on disk. */
     private Reply reply(int count) {
         return place == Place.DISK ? new Reply.Array(List.of(Reply.ONE, Reply.Int.of(count))) : Reply.Int.of(count);

@@ -2,6 +2,7 @@
 package io.meridian.router;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
@@ -79,7 +80,7 @@ final class Asking implements Query {
 
     /**
      * Asks a query: gives its reply, its refusal, or an error where it broke. Null if the leader is to be asked: the
-     * state is older than the level allows, or the query met a key that has only just ended, and is not eventual.
+     * state is older than the level allows, the replica does not serve the keys, or the query met a key that has only just ended, and is not eventual.
      */
     @Nullable
     Reply ask(Replica of, int databaseId, int number, Query asked, Consistency at) {
@@ -121,7 +122,9 @@ final class Asking implements Query {
         }
         query = null;
         replica = null;
-        return isLong || isTooOld || (metUnsettled && !at.isEventual()) ? null : reply;
+        // The keys may have come to the group by an entry that this replica has yet to apply.
+        boolean isElsewhere = reply instanceof Reply.Failure && reply.equals(Errors.MOVED);
+        return isLong || isTooOld || isElsewhere || (metUnsettled && !at.isEventual()) ? null : reply;
     }
 
     @Override

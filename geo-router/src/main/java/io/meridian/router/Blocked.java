@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
@@ -22,6 +24,9 @@ abstract class Blocked implements Waits.Wait {
     /** A group that has had no leader for so long will hardly have one within the time of a request. */
     private static final long LEADERLESS_MILLIS = 5_000;
 
+    /** The pause before a command whose keys are moving looks where they are now. */
+    private static final long MOVING_MILLIS = 50;
+
     final BlockedCommands blocked;
     final RouterSession session;
     final Lane lane;
@@ -33,6 +38,8 @@ abstract class Blocked implements Waits.Wait {
     private boolean isTrying;
     private boolean isOver;
     private boolean hasHeard;
+    // Whether keys have gone to another group while a try was under way.
+    private boolean hasMoved;
     // The reply for the client if the try under way finds nothing; null if it then goes on waiting.
     private @Nullable Reply end;
 
@@ -74,6 +81,26 @@ abstract class Blocked implements Waits.Wait {
 
     /** Forgets what was asked or watched, because the command is over. */
     abstract void forget();
+
+    /** Prepares to wait at the group that has the keys now; {@link #forget} has come before. */
+    abstract void beginAnew();
+
+    /** Goes on at the group that has the command's keys now, which may be the same. */
+    final void moved() {
+        hasMoved = isTrying;
+        if (isOver || isTrying) {
+            return;
+        }
+        forget();
+        try {
+            session.routing().follow(command, blocking.line());
+        } catch (CommandException apart) {
+            tell(apart.reply());
+            return;
+        }
+        beginAnew();
+        await();
+    }
 
     /** @param patienceMillis for so long; 0 for as long as it takes */
     final void begin(long patienceMillis) {
@@ -151,6 +178,11 @@ abstract class Blocked implements Waits.Wait {
         } else if (end != null) {
             // What somebody has asked for, as CLIENT UNBLOCK does, is told whatever is known.
             tell(hasHeard || end instanceof Reply.Failure ? end : reply);
+        } else if (hasMoved) {
+            moved();
+        } else if (reply.equals(Errors.MOVED)) {
+            forget();
+            lane.schedule(this::moved, MOVING_MILLIS);
         } else {
             await();
         }

@@ -150,6 +150,13 @@ final class BlockedCommands {
         }
     }
 
+    /** See {@link Blocked#moved}. */
+    void moved() {
+        if (current != null) {
+            current.moved();
+        }
+    }
+
     /** CLIENT UNBLOCK, from any thread; false where no command is blocked. */
     boolean unblock(boolean withError) {
         Blocked now = current;

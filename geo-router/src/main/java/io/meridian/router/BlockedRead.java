@@ -138,9 +138,16 @@ final class BlockedRead extends Blocked {
     }
 
     @Override
+    void beginAnew() {
+        hasChanged = true;
+        isUnheard = false;
+    }
+
+    @Override
     void forget() {
         if (pause != null) {
             pause.cancel(false);
+            pause = null;
         }
         watches.forEach(Runnable::run);
         watches.clear();

@@ -21,10 +21,10 @@ final class BlockedWrite extends Blocked {
     private static final long ANSWER_NANOS = 700_000_000;
 
     private final Router router;
-    private final GroupRoute route;
+    private GroupRoute route;
     private final Command.Write command;
     private final long sinceNanos;
-    private final LeaderCall leader;
+    private LeaderCall leader;
     // Whether the command was in no leader's line yet; else the next leader is to treat it as one that waits.
     private boolean isFirst = true;
     // When the last question that reached a node was asked.
@@ -198,6 +198,12 @@ final class BlockedWrite extends Blocked {
     @Override
     boolean withdraw(boolean isGone) {
         return session.writes().withdraw(trial, isGone);
+    }
+
+    @Override
+    void beginAnew() {
+        route = session.home();
+        leader = new LeaderCall(lane, route, PAUSE_MILLIS_MAX, this::await);
     }
 
     @Override

@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
@@ -64,23 +63,25 @@ public final class Credentials {
         }
     }
 
-    /**
-     * Takes the users from the replicas from now on, not from the configuration.
-     *
-     * @param replicas this node's, by group
-     * @param changed told of each database whose users have changed, on the thread that applies entries
-     */
-    public void follow(Function<String, Replica> replicas, IntConsumer changed) {
+    /** Tells the listener of each database whose users have changed, mostly on the thread that applies entries. */
+    void onChange(IntConsumer changed) {
         listener = changed;
-        databases.forEach((id, users) -> {
-            Replica replica =
-                    replicas.apply(users.database().placement().group().toString());
-            users.follow(replica);
-            var _ = replica.whenChanged(id, AclUsers.NUMBER, Bytes.EMPTY, () -> {
-                users.changed();
-                changed(users);
-            });
-        });
+    }
+
+    /**
+     * Takes a database's users from a replica from now on, not from the configuration or another replica.
+     *
+     * @param hasMoved whether the replica's group has not had them from the beginning
+     */
+    void follow(int database, Replica replica, boolean hasMoved) {
+        DatabaseUsers users = Objects.requireNonNull(databases.get(database));
+        users.follow(replica, hasMoved, replica.whenChanged(database, AclUsers.NUMBER, Bytes.EMPTY, () -> {
+            users.changed();
+            changed(users);
+        }));
+        if (hasMoved) {
+            changed(users);
+        }
     }
 
     /** Tells that the users of a database have changed, or may have. */
@@ -249,8 +250,7 @@ public final class Credentials {
                 at,
                 level.or(() -> levelOf(user)),
                 database.resp(),
-                database.rest(),
-                database.placement().group().toString());
+                database.rest());
     }
 
     private static Optional<Consistency> levelOf(AclUser user) {

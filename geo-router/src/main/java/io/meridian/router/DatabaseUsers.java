@@ -6,7 +6,9 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.router.topology.Consistency;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.User;
@@ -43,6 +45,8 @@ final class DatabaseUsers {
     private final NavigableMap<Bytes, AclUser> configured = new TreeMap<>();
     private final Bytes encoded;
     private volatile @Nullable Replica replica;
+    private volatile boolean hasMoved;
+    private Runnable forgetReplica = () -> {};
     // How often the users have changed, and the count when they were read last.
     private final AtomicLong changes = new AtomicLong();
     private volatile long read = NEVER;
@@ -110,10 +114,26 @@ final class DatabaseUsers {
         return encoded;
     }
 
-    /** Takes the users from the replica from now on; the caller must call {@link #changed} when they change. */
-    void follow(Replica from) {
-        now = new Now(false, configured);
+    /**
+     * Takes the users from a replica from now on; the caller must call {@link #changed} when they change.
+     *
+     * @param forget ends that, once another replica is followed
+     */
+    synchronized void follow(Replica from, boolean moved, Runnable forget) {
+        if (replica == null) {
+            now = new Now(false, configured);
+        }
+        forgetReplica.run();
+        forgetReplica = forget;
+        hasMoved = moved;
         replica = from;
+        changed();
+    }
+
+    /** Whether a replica has the users: not before it has applied their move to its group. */
+    private boolean hasThem(Replica from) {
+        Residence residence = from.residences().get(database.id());
+        return residence == null ? !hasMoved : residence.next().main().equals(from.group());
     }
 
     /** Notes that the users have changed. */
@@ -148,7 +168,9 @@ final class DatabaseUsers {
 
     /** Whether the replica cannot tell who the users are now: one that lacks disk space still serves, for hours. */
     private boolean isBehind(Replica from) {
-        return !from.isServing() || from.stalenessMillis() > (isToldByLeader ? NEW_MILLIS : OLD_MILLIS);
+        return !from.isServing()
+                || !hasThem(from)
+                || from.stalenessMillis() > (isToldByLeader ? NEW_MILLIS : OLD_MILLIS);
     }
 
     /**
@@ -196,11 +218,11 @@ final class DatabaseUsers {
         if (read == count || (isToldByLeader && isBehind(from))) {
             return;
         }
-        Reply answer = from.read(database.id(), 0, keys -> {
+        Command.Query users = keys -> {
             now = new Now(true, keys.users().all(configured));
             return Reply.OK;
-        });
-        if (answer.equals(Reply.OK)) {
+        };
+        if (hasThem(from) && from.read(database.id(), 0, users.answering()).equals(Reply.OK)) {
             read = count;
         } else if (now.isKnown() && !isToldByLeader) {
             // Something has changed, and this replica will not tell what.

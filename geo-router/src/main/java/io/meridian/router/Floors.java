@@ -6,31 +6,33 @@ import io.meridian.router.token.SessionTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session's floors: for each group the index below which it must not be shown anything. For the lane's thread. */
 final class Floors {
-    private final List<GroupRoute> routes;
+    private final Supplier<List<GroupRoute>> routes;
     private final SessionTokens tokens;
-    private final long[] indexes;
+    // All three by the ordinals of the routes.
+    private long[] indexes;
     // The incarnation of each index. 0 where it was not known: such an index counts for any incarnation.
-    private final long[] incarnations;
+    private long[] incarnations;
     // Whether this node's replica has shown the index: then it shows at least as much from now on, also in the middle
     // of that entry.
-    private final boolean[] areShownHere;
+    private boolean[] areShownHere;
     // The token as text, valid until a floor changes.
     private String text = "";
     private boolean isTextOld = true;
     // The floors without what claims have raised; null while no claim has raised any.
     private @Nullable Floors proven;
 
-    /** @param routes all of the topology, each at its ordinal */
-    Floors(List<GroupRoute> routes, SessionTokens tokens) {
+    /** @param routes gives all that there are at the time */
+    Floors(Supplier<List<GroupRoute>> routes, SessionTokens tokens) {
         this.routes = routes;
         this.tokens = tokens;
-        this.indexes = new long[routes.size()];
-        this.incarnations = new long[routes.size()];
-        this.areShownHere = new boolean[routes.size()];
+        this.indexes = new long[routes.get().size()];
+        this.incarnations = new long[routes.get().size()];
+        this.areShownHere = new boolean[routes.get().size()];
     }
 
     /**
@@ -38,7 +40,19 @@ final class Floors {
      * was of another incarnation, or it is known only from what this very replica has shown.
      */
     long of(GroupRoute route) {
-        return areShownHere[route.ordinal()] ? 0 : ofAll(route);
+        int at = at(route);
+        return areShownHere[at] ? 0 : ofAll(route);
+    }
+
+    /** A route's place in the arrays, which grow for groups that have come since. */
+    private int at(GroupRoute route) {
+        int at = route.ordinal();
+        if (at >= indexes.length) {
+            indexes = Arrays.copyOf(indexes, at + 1);
+            incarnations = Arrays.copyOf(incarnations, at + 1);
+            areShownHere = Arrays.copyOf(areShownHere, at + 1);
+        }
+        return at;
     }
 
     /**
@@ -46,16 +60,18 @@ final class Floors {
      * another incarnation.
      */
     long ofAll(GroupRoute route) {
-        return route.replica().floorOf(incarnations[route.ordinal()], indexes[route.ordinal()]);
+        return route.replica().floorOf(incarnation(route), index(route));
     }
 
     /** The highest index that the session has seen, whatever its incarnation. */
     long index(GroupRoute route) {
-        return indexes[route.ordinal()];
+        int at = at(route);
+        return indexes[at];
     }
 
     long incarnation(GroupRoute route) {
-        return incarnations[route.ordinal()];
+        int at = at(route);
+        return incarnations[at];
     }
 
     /** Raises the floor to what this node's replica has just shown. */
@@ -63,7 +79,7 @@ final class Floors {
         if (proven != null) {
             proven.shownHere(route, incarnation, index);
         }
-        int at = route.ordinal();
+        int at = at(route);
         // An index that is no news may be that of the session's own write: its entry may be applied here only in part,
         // without that write.
         boolean isNews = index > indexes[at] || isOfAnother(at, incarnation);
@@ -77,7 +93,7 @@ final class Floors {
         if (proven != null) {
             proven.raise(route, incarnation, index);
         }
-        lift(route.ordinal(), incarnation, index);
+        lift(at(route), incarnation, index);
     }
 
     private void lift(int at, long incarnation, long index) {
@@ -125,9 +141,9 @@ final class Floors {
 
     private void lift(SessionToken token) {
         for (SessionToken.Seen seen : token.seen()) {
-            for (GroupRoute route : routes) {
+            for (GroupRoute route : routes.get()) {
                 if (route.name().equals(seen.group()) && isOfThisHistory(route, seen.incarnation())) {
-                    lift(route.ordinal(), seen.incarnation(), seen.index());
+                    lift(at(route), seen.incarnation(), seen.index());
                 }
             }
         }
@@ -143,6 +159,12 @@ final class Floors {
 
     private void take(Floors other) {
         isTextOld = true;
+        if (indexes.length != other.indexes.length) {
+            indexes = other.indexes.clone();
+            incarnations = other.incarnations.clone();
+            areShownHere = other.areShownHere.clone();
+            return;
+        }
         System.arraycopy(other.indexes, 0, indexes, 0, indexes.length);
         System.arraycopy(other.incarnations, 0, incarnations, 0, incarnations.length);
         System.arraycopy(other.areShownHere, 0, areShownHere, 0, areShownHere.length);
@@ -151,7 +173,7 @@ final class Floors {
     private boolean isOfThisHistory(GroupRoute route, long incarnation) {
         // A replica that knows no incarnation yet cannot tell: then the one counts that the leader has answered with.
         long own = route.replica().incarnation();
-        long known = own == 0 ? incarnations[route.ordinal()] : own;
+        long known = own == 0 ? incarnation(route) : own;
         return known == incarnation || known == 0 || incarnation == 0;
     }
 
@@ -171,7 +193,7 @@ final class Floors {
 
     private SessionToken token() {
         List<SessionToken.Seen> seen = new ArrayList<>();
-        for (GroupRoute route : routes) {
+        for (GroupRoute route : routes.get()) {
             if (index(route) > 0) {
                 seen.add(new SessionToken.Seen(route.name(), incarnation(route), index(route)));
             }

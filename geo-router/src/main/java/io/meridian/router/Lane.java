@@ -2,6 +2,7 @@
 package io.meridian.router;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,8 @@ public final class Lane {
     private final Router router;
     private final ScheduledExecutorService loop;
     private final long origin;
-    private final @Nullable Outbox[] outboxes;
+    // By the ordinals of their routes.
+    private @Nullable Outbox[] outboxes;
     private final Trackers trackers = new Trackers();
     private final Listeners listeners;
     private final Timing timing;
@@ -136,15 +138,19 @@ public final class Lane {
         return trackers;
     }
 
-    /** The origin of this lane's bundles. */
-    long origin() {
-        return origin;
+    /** The origin of this lane's bundles to a group: each group has another, so that a bundle's number names it. */
+    long origin(GroupRoute route) {
+        long own = origin ^ ((long) route.ordinal() << Integer.SIZE);
+        return own == 0 ? 1 : own;
     }
 
     Outbox outbox(GroupRoute route) {
+        if (route.ordinal() >= outboxes.length) {
+            outboxes = Arrays.copyOf(outboxes, route.ordinal() + 1);
+        }
         Outbox outbox = outboxes[route.ordinal()];
         if (outbox == null) {
-            outbox = new Outbox(router, this, route, origin);
+            outbox = new Outbox(router, this, route, origin(route));
             outboxes[route.ordinal()] = outbox;
         }
         return outbox;
@@ -171,7 +177,7 @@ public final class Lane {
 
     /** Tells the outbox and all open questions that a group's leader changed, or may have. */
     void leaderChanged(GroupRoute route) {
-        Outbox outbox = outboxes[route.ordinal()];
+        Outbox outbox = route.ordinal() < outboxes.length ? outboxes[route.ordinal()] : null;
         if (outbox != null) {
             outbox.leaderChanged();
         }

@@ -30,7 +30,7 @@ final class Login implements Session.Authentication, Multi.Guard {
     private final Subscriptions subscriptions;
     private final TrackedKeys tracking;
     private @Nullable Access access;
-    private @Nullable GroupRoute home;
+
     // The version of the users when this session's own was looked up.
     private long version;
     // The deadline for commands that wait until the users are known; null while none does.
@@ -68,6 +68,7 @@ final class Login implements Session.Authentication, Multi.Guard {
         Access now = opened.orElse(null);
         if (now == null || before == null || !before.database().equals(now.database())) {
             promises.forget();
+            session.routing().enter(opened);
             subscriptions.endAll();
             row.selected(0);
         }
@@ -78,7 +79,7 @@ final class Login implements Session.Authentication, Multi.Guard {
         }
         access = now;
         version = now == null ? router.credentials().version() : now.version();
-        home = now == null ? null : router.route(now.group());
+
         session.quota().enter(now == null ? Traffic.OF_NOBODY : now.databaseId());
         row.admitted(opened);
         if (now != null) {
@@ -143,9 +144,14 @@ final class Login implements Session.Authentication, Multi.Guard {
         return Optional.ofNullable(access);
     }
 
-    /** The group of the session's database; only for a session that was let in. */
+    /** See {@link Routing#current}. */
     GroupRoute home() {
-        return Objects.requireNonNull(home);
+        return session.home();
+    }
+
+    /** That of the layout which the session goes by. */
+    long generation() {
+        return session.routing().homes().layout().generation();
     }
 
     /** The id of the session's database; only for a session that was let in. */

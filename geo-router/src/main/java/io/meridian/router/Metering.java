@@ -3,7 +3,9 @@ package io.meridian.router;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -74,7 +76,6 @@ final class Metering {
 
     private final class Meter {
         private final int database;
-        private final GroupRoute route;
         private final DatabaseQuota quota;
         private final long intervalNanos;
         private long toldNanos = router.nanos();
@@ -88,7 +89,7 @@ final class Metering {
 
         Meter(Database database) {
             this.database = database.id();
-            this.route = router.route(database.placement().group().toString());
+
             this.quota = router.quota(this.database);
             this.intervalNanos = quota.limitsDays() ? LIMITED_INTERVAL_NANOS : INTERVAL_NANOS;
         }
@@ -112,7 +113,8 @@ final class Metering {
         /** Looks at what has been used; returns whether the group does not know all of it. */
         private boolean hasNew() {
             Amounts total = amounts(router.traffic(database));
-            if (!route.replica().read(database, 0, this::look).equals(Reply.OK)) {
+            Command.Query look = this::look;
+            if (!route().replica().read(database, 0, look.answering()).equals(Reply.OK)) {
                 // Clients are still served, by other nodes: what they use counts, and their day ends.
                 long day = UsageByDay.dayOf(router.host().epochMicros() / 1_000);
                 toldToday = day == today ? toldToday : Amounts.NOTHING;
@@ -126,6 +128,10 @@ final class Metering {
             return !untold.isEmpty();
         }
 
+        private GroupRoute route() {
+            return router.layouts().of(database).now().main();
+        }
+
         private Reply look(KeyspaceView keys) {
             told = keys.usage().toldBy(self, start);
             today = UsageByDay.dayOf(keys.nowMillis() - keys.aheadMillis());
@@ -135,6 +141,7 @@ final class Metering {
 
         /** Nobody waits for the answer: what does not arrive is told the next time. */
         private void tell() {
+            GroupRoute route = route();
             String leader = route.leader().orElse("");
             if (leader.isEmpty()) {
                 // Makes the route pick a voter, who is asked the next time.
@@ -145,11 +152,7 @@ final class Metering {
             bundle.attempt(bundles);
             bundle.ackedBelow(bundles);
             untold.forEach((day, total) -> bundle.write(database, 0, command, line(total, day)));
-            if (leader.equals(router.self())) {
-                route.replica().submit(bundle, new Told(route, leader));
-            } else {
-                router.peers().submit(leader, route.name(), bundle, List.of(), new Told(route, leader));
-            }
+            router.submit(route, leader, bundle, new Told(route, leader));
         }
     }
 
@@ -168,7 +171,7 @@ final class Metering {
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
-            if (!replies[0].equals(Reply.OK)) {
+            if (!replies[0].equals(Reply.OK) && !replies[0].equals(Errors.MOVED)) {
                 LOG.warn("{} does not take what clients have used here: {}", node(), replies[0]);
             }
         }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The commands queued since MULTI. For the lane's thread. */
@@ -134,6 +135,15 @@ final class Multi {
         for (Queued queued : queue) {
             if (queued.refusal() == null && queued.command() instanceof Command.Read) {
                 visitor.visit(queued.command(), queued.args(), queued.number());
+            }
+        }
+    }
+
+    /** Calls the action with each command that a group is to run. */
+    void forEachOfGroup(BiConsumer<Spec, Args> action) {
+        for (Queued queued : queue) {
+            if (queued.refusal() == null && !(queued.command() instanceof Command.Local)) {
+                action.accept(queued.command().spec(), queued.args());
             }
         }
     }

@@ -26,6 +26,7 @@ final class Order {
     // Whether a command is under way that may change what holds for all behind it, or the client is gone.
     private boolean takesNone;
     private boolean isOver;
+    private boolean isScattering;
 
     /** When a command may start. */
     enum Start {
@@ -126,6 +127,24 @@ final class Order {
     void acknowledged(boolean isRead) {
         unacknowledged--;
         riding -= isRead ? 1 : 0;
+    }
+
+    /** Notes that a command goes to several groups, and takes no other until its end. */
+    void beginScatter() {
+        isScattering = true;
+        deferred();
+        holdBack();
+    }
+
+    void endScatter() {
+        isScattering = false;
+        deferredEnded();
+        goOn();
+    }
+
+    /** Whether a command is on its way to a group, or its answer back. */
+    boolean isAnyUnderWay() {
+        return unacknowledged + reads.waiting() > 0 || isScattering;
     }
 
     /** Notes that a local command will be answered later. */

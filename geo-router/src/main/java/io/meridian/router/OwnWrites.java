@@ -2,6 +2,7 @@
 package io.meridian.router;
 
 import io.meridian.engine.entry.Bundle;
+import java.util.Arrays;
 
 /**
  * The latest writes of one session, by their places in its lane's bundles: this node finds them again in entries. For
@@ -25,6 +26,10 @@ final class OwnWrites {
     /** @param place among the writes of the bundle, from 1 */
     void add(long sequence, int place) {
         latest[next++ & (COUNT - 1)] = sequence * BUNDLE_PLACES + place;
+    }
+
+    void clear() {
+        Arrays.fill(latest, 0);
     }
 
     /** Whether the write at this place is among the latest. */

@@ -31,7 +31,7 @@ public final class Promises implements Session.Promised {
         this.lane = lane;
         this.row = row;
         this.waits = waits;
-        this.floors = new Floors(router.routes(), router.tokens());
+        this.floors = new Floors(router::routes, router.tokens());
     }
 
     public Consistency level() {
@@ -135,11 +135,22 @@ public final class Promises implements Session.Promised {
     }
 
     private Response waitFor(AppliedElsewhere.Place place, long count, long timeoutMillis) {
-        AppliedElsewhere applied = new AppliedElsewhere(router, lane, session.home(), floors, place);
+        List<AppliedElsewhere> groups = session.routing().homes().routes().stream()
+                .map(route -> new AppliedElsewhere(router, lane, route, floors, place))
+                .toList();
         // replication.c, waitCommand: a client that asks for none, or in a transaction, does not wait and is told the
         // known count.
-        return count <= 0 || session.isInExec()
-                ? applied.known()
-                : waits.later(applied, applied.in(count, waits.patienceMillis(timeoutMillis)));
+        if (count <= 0 || session.isInExec()) {
+            return groups.stream()
+                    .map(AppliedElsewhere::known)
+                    .reduce(AppliedElsewhere::lower)
+                    .orElseThrow();
+        }
+        long patienceMillis = waits.patienceMillis(timeoutMillis);
+        return new Response.Later(groups.stream()
+                .map(applied ->
+                        waits.later(applied, applied.in(count, patienceMillis)).reply())
+                .reduce((one, other) -> one.thenCombine(other, AppliedElsewhere::lower))
+                .orElseThrow());
     }
 }

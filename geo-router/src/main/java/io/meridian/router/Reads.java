@@ -307,7 +307,9 @@ final class Reads {
 
     /** Whether this node's replica may answer such a read once it is fresh enough for it. */
     boolean canWaitHere(GroupRoute from, Consistency at) {
-        return !at.isLinearizable() && from.replica().isServing();
+        return !at.isLinearizable()
+                && from.replica().isServing()
+                && session.routing().homes().isKnownHere(from);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.value.StringValue;
 import io.meridian.router.token.SessionTokens;
@@ -19,9 +20,11 @@ import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,8 +42,12 @@ public final class Router {
     private final Host host;
     private final SessionTokens tokens;
     private final RequestRoom requestRoom;
-    private final List<GroupRoute> routes;
-    private final Map<String, GroupRoute> routesByName;
+    private final Map<String, Replica> replicas;
+    // Replaced, never changed. Only these are in the map, and no two routes ever have the same ordinal.
+    private volatile List<GroupRoute> routes = List.of();
+    private final Map<String, GroupRoute> routesByName = new ConcurrentHashMap<>();
+    private int ordinals;
+    private final Layouts layouts;
     private final ConcurrentMap<ScheduledExecutorService, Lane> lanes = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
     private final LongSupplier origins;
@@ -78,7 +85,7 @@ public final class Router {
             int queueBytesMax,
             long requestRoomBytes) {}
 
-    /** @param replicas this node's, by the names of their groups; other groups are not reached */
+    /** @param replicas this node's, by the names of their groups; may change, see {@link #followReplicas} */
     public Router(
             Settings settings,
             Topology topology,
@@ -148,34 +155,44 @@ public final class Router {
                 .filter(spec -> spec.has(Flag.ENDS_TRANSACTION))
                 .findFirst()
                 .orElseThrow();
-        List<GroupRoute> all = new java.util.ArrayList<>();
+        this.replicas = replicas;
+        this.usersFromLeader = new UsersFromLeader(this);
+        this.metering = new Metering(this, credentials.catalog().databases(), nextOrigin());
+        this.layouts = new Layouts(this, topology);
+        credentials.onChange(sessions::usersChanged);
+        followReplicas();
+    }
+
+    /** Has a route for each replica that this node has now, and none for others. */
+    public synchronized void followReplicas() {
+        List<GroupRoute> all = new ArrayList<>();
         for (Group group : topology.groups()) {
             Replica replica = replicas.get(group.id().toString());
             if (replica != null) {
-                all.add(new GroupRoute(all.size(), group, replica, settings.self()));
+                all.add(findRoute(replica.group())
+                        .filter(known -> known.replica().equals(replica))
+                        .orElseGet(() -> newRoute(group, replica)));
             }
         }
-        this.routes = List.copyOf(all);
-        this.routesByName = new ConcurrentHashMap<>();
-        for (GroupRoute route : routes) {
-            routesByName.put(route.name(), route);
-            route.replica()
-                    .onEffects(
-                            effects -> lanes.values()
-                                    .forEach(lane -> lane.listeners().take(effects)),
-                            () -> lanes.values()
-                                    .forEach(lane -> lane.listeners().missed(route)),
-                            interests);
-            route.replica().onLeaderChange(() -> {
-                route.leaderChanged();
-                for (Lane lane : lanes.values()) {
-                    lane.run(() -> lane.leaderChanged(route));
-                }
-            });
-        }
-        this.usersFromLeader = new UsersFromLeader(this);
-        this.metering = new Metering(this, credentials.catalog().databases(), nextOrigin());
-        credentials.follow(group -> route(group).replica(), sessions::usersChanged);
+        all.forEach(route -> routesByName.put(route.name(), route));
+        routesByName.values().retainAll(all);
+        routes = List.copyOf(all);
+        layouts.learn(topology);
+    }
+
+    private GroupRoute newRoute(Group group, Replica replica) {
+        GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
+        replica.onEffects(
+                effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
+                () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
+                interests);
+        replica.onLeaderChange(() -> {
+            route.leaderChanged();
+            for (Lane lane : lanes.values()) {
+                lane.run(() -> lane.leaderChanged(route));
+            }
+        });
+        return route;
     }
 
     /**
@@ -183,6 +200,7 @@ public final class Router {
      * to be called about once a second.
      */
     public void tend() {
+        layouts.tend();
         usersFromLeader.ask();
         sessions.tend();
         metering.tend();
@@ -253,17 +271,15 @@ public final class Router {
         return region;
     }
 
-    /**
-     * Goes by another version of the topology from now on. Groups that it brings get no routes: they have no databases
-     * before the node's next start.
-     */
+    /** Goes by another version of the topology from now on; {@link #followReplicas} is to follow once the store does. */
     public void topology(Topology now) {
         Topology before = topology;
         topology = now;
         routes.forEach(route -> now.findGroup(route.id()).ifPresent(route::group));
         for (Database database : credentials.catalog().databases()) {
-            GroupId group = database.placement().group();
-            if (epochOf(group, now) > epochOf(group, before)) {
+            if (layouts.now(database.id()).groups().stream()
+                    .map(GroupId::parse)
+                    .anyMatch(group -> epochOf(group, now) > epochOf(group, before))) {
                 // What they were told, and what they keep in caches, may be lost; and other entries get those indexes.
                 sessions.disconnect(database.id());
             }
@@ -353,12 +369,27 @@ public final class Router {
         return routes;
     }
 
-    GroupRoute route(String group) {
-        GroupRoute route = routesByName.get(group);
-        if (route == null) {
-            throw new IllegalStateException("no group " + group + " in the topology");
+    Optional<GroupRoute> findRoute(String group) {
+        return Optional.ofNullable(routesByName.get(group));
+    }
+
+    /** Which groups have the keys of each database. */
+    public Layouts layouts() {
+        return layouts;
+    }
+
+    /** A way for one thread to have groups apply commands of this node's own. */
+    public Errands errands() {
+        return new Errands(this, nextOrigin());
+    }
+
+    /** Hands a bundle without reads to the node that is taken for a group's leader, which may be this one. */
+    void submit(GroupRoute route, String leader, Bundle bundle, Peers.ForwardCompletion completion) {
+        if (leader.equals(self())) {
+            route.replica().submit(bundle, completion);
+        } else {
+            peers.submit(leader, route.name(), bundle, List.of(), completion);
         }
-        return route;
     }
 
     long nanos() {

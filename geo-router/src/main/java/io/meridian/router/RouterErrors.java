@@ -59,7 +59,7 @@ final class RouterErrors {
     static boolean isUnheard(Reply reply) {
         return reply instanceof Reply.Failure failure
                 && switch (failure.kind()) {
-                    case CLUSTERDOWN, LOADING -> true;
+                    case CLUSTERDOWN, LOADING, TRYAGAIN -> true;
                     case WRONGTYPE,
                             APPLIED,
                             UNKNOWN,
@@ -79,6 +79,7 @@ final class RouterErrors {
             case WRONGTYPE,
                     CLUSTERDOWN,
                     LOADING,
+                    TRYAGAIN,
                     MISCONF,
                     BUSY,
                     REQUEST_TOO_LARGE,

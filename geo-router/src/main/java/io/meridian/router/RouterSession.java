@@ -33,6 +33,7 @@ public final class RouterSession implements Session {
     private final Lane lane;
     private final Connection connection;
     private final ClientRow row;
+    private final Routing routing;
     private final Promises promises;
     private final Login login;
     private final Reads reads;
@@ -58,6 +59,7 @@ public final class RouterSession implements Session {
         this.lane = lane;
         this.connection = connection;
         this.row = new ClientRow(router.sessions().nextId(), connection);
+        this.routing = new Routing(this, router);
         this.waits = new Waits(router);
         this.taken = new TakenCommands(this, router, lane, row);
         this.quota = new ClientQuota(this, router, lane);
@@ -152,8 +154,13 @@ public final class RouterSession implements Session {
             }
             sink = taken.watched(command.spec(), line, sink);
             refusals = sink;
-            if (tracking.notesReads()) {
-                track(command, args);
+            Routing.Way way = routing.isPlain() ? Routing.Way.ONE : routing.wayOf(command, args, transactions);
+            if (way == Routing.Way.HELD || way == Routing.Way.LATER) {
+                return way == Routing.Way.HELD ? putOff() : stall();
+            }
+            tracking.begins(command, args, transactions);
+            if (way == Routing.Way.SEVERAL) {
+                return scatter(new Scatter(this, order, reads, command, args.retained(), sink));
             }
             if (command.spec().has(Flag.BLOCKING)) {
                 Args kept = args.retained();
@@ -167,6 +174,15 @@ public final class RouterSession implements Session {
             refuse(line, refused.reply(), refusals);
             return true;
         }
+    }
+
+    private boolean scatter(Scatter parts) {
+        boolean isTaken = parts.begin();
+        if (isTaken) {
+            writing = parts.isWrite();
+            tracked();
+        }
+        return isTaken;
     }
 
     private boolean block(Command command, Args args, Blocking blocking, ReplySink sink) {
@@ -286,14 +302,6 @@ public final class RouterSession implements Session {
     private void tracked() {
         if (tracking.notesReads() && !transactions.isOpen()) {
             tracking.taken();
-        }
-    }
-
-    private void track(Command command, Args args) {
-        if (Transactions.isEnd(command)) {
-            transactions.forEachRead(tracking::begins);
-        } else {
-            tracking.begins(command, args, row.selected());
         }
     }
 
@@ -429,8 +437,25 @@ public final class RouterSession implements Session {
         return login.databaseId();
     }
 
+    /** See {@link Routing#current}. */
     GroupRoute home() {
-        return login.home();
+        return routing.current();
+    }
+
+    Routing routing() {
+        return routing;
+    }
+
+    /** See {@link Order#isAnyUnderWay}. */
+    boolean isAnyUnderWay() {
+        return order.isAnyUnderWay();
+    }
+
+    /** Goes on after keys of the session's database have gone to another group. */
+    void moved() {
+        tracking.moved();
+        blocked.moved();
+        resumeIfStalled();
     }
 
     /** Whether an EXEC's local commands run right now: none of them may be answered later. */
@@ -500,7 +525,7 @@ public final class RouterSession implements Session {
     }
 
     @Override
-    public Session.Tracking tracking() {
+    public TrackedKeys tracking() {
         return tracking;
     }
 
@@ -527,10 +552,7 @@ public final class RouterSession implements Session {
     @Override
     public void look(Consumer<KeyspaceView> at) {
         if (login.isAuthenticated()) {
-            home().replica().read(databaseId(), 0, view -> {
-                at.accept(view);
-                return Reply.OK;
-            });
+            routing.look(at);
         }
     }
 

@@ -9,6 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** The clients that are connected to this node. Safe for any thread. */
 public final class Sessions {
@@ -73,7 +76,7 @@ public final class Sessions {
     }
 
     /** Has the clients of a database go on, which is not paused any more. */
-    private void goOn(int database) {
+    void goOn(int database) {
         for (RouterSession session : open.values()) {
             if (session.row().databaseId() == database) {
                 session.goOn();
@@ -90,14 +93,27 @@ public final class Sessions {
 
     /** Looks again at the clients of a database whose users have changed: some may not be let in any more. */
     void usersChanged(int database) {
+        tell(database, RouterSession::usersChanged);
+    }
+
+    /** Has the clients of a database go on of which keys have gone to another group. */
+    void moved(int database) {
+        tell(database, RouterSession::moved);
+    }
+
+    private void tell(int database, Consumer<RouterSession> action) {
         for (Lane lane : lanes) {
-            lane.run(() -> open.values().stream()
-                    .filter(session -> session.lane() == lane)
-                    .filter(session -> session.access()
-                            .filter(access -> access.databaseId() == database)
-                            .isPresent())
-                    .forEach(RouterSession::usersChanged));
+            lane.run(() -> of(database, lane).forEach(action));
         }
+    }
+
+    /** On the lane's thread. */
+    private Stream<RouterSession> of(int database, Lane lane) {
+        return open.values().stream()
+                .filter(session -> session.lane() == lane)
+                .filter(session -> session.access()
+                        .filter(access -> access.databaseId() == database)
+                        .isPresent());
     }
 
     /**
@@ -117,15 +133,29 @@ public final class Sessions {
      * @return whether all have been answered
      */
     public boolean awaitAnswers(long millis) throws InterruptedException {
+        return awaitNone(
+                millis,
+                lane -> open.values().stream()
+                        .mapToLong(session -> session.cutShort(lane))
+                        .sum());
+    }
+
+    /** Waits until no command of a database is on its way to a group, or the time is over; returns whether none is. */
+    boolean awaitQuiet(int database, long millis) throws InterruptedException {
+        return awaitNone(
+                millis,
+                lane -> of(database, lane).filter(RouterSession::isAnyUnderWay).count());
+    }
+
+    /** @param count asked again and again, on each lane's thread */
+    private boolean awaitNone(long millis, ToLongFunction<Lane> count) throws InterruptedException {
         long deadline = System.nanoTime() + millis * 1_000_000;
         while (true) {
             AtomicLong underWay = new AtomicLong();
             CountDownLatch asked = new CountDownLatch(lanes.size());
             for (Lane lane : lanes) {
                 lane.run(() -> {
-                    for (RouterSession session : open.values()) {
-                        underWay.addAndGet(session.cutShort(lane));
-                    }
+                    underWay.addAndGet(count.applyAsLong(lane));
                     asked.countDown();
                 });
             }

@@ -63,7 +63,7 @@ final class Subscriptions implements Session.Subscribing {
 
     /** Whether the session's messages are in this group's log. */
     boolean isOf(GroupRoute route) {
-        return session.home() == route;
+        return session.routing().newest().routes().contains(route);
     }
 
     /** Whether these permissions allow all that the session has subscribed to. */
@@ -80,7 +80,7 @@ final class Subscriptions implements Session.Subscribing {
 
     @Override
     public Reply subscribe(Kind kind, List<Bytes> wanted) {
-        session.home().checkApplies();
+        session.routing().newest().routes().forEach(GroupRoute::checkApplies);
         List<Bytes> kept = wanted.stream().map(Bytes::copy).toList();
         count(kind, kept);
         Confirmations confirmations = new Confirmations(kind, "subscribe");

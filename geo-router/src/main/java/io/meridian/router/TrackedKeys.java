@@ -79,7 +79,7 @@ final class TrackedKeys implements Session.Tracking {
 
     /** Whether the client's keys are in this group. */
     boolean isOf(GroupRoute route) {
-        return session.home() == route;
+        return session.routing().newest().routes().contains(route);
     }
 
     @Override
@@ -89,7 +89,7 @@ final class TrackedKeys implements Session.Tracking {
             return;
         }
         if (wanted.mode() == Mode.BROADCAST) {
-            session.home().checkApplies();
+            session.routing().newest().routes().forEach(GroupRoute::checkApplies);
         }
         List<Bytes> added = wanted.prefixes().stream()
                 .filter(prefix -> !options.prefixes().contains(prefix))
@@ -162,11 +162,23 @@ final class TrackedKeys implements Session.Tracking {
                 };
     }
 
+    /** Listens for the keys of a command that is about to run, or of the reads of a transaction that it ends. */
+    void begins(Command command, Args args, Transactions transactions) {
+        if (!notesReads()) {
+            return;
+        }
+        if (Transactions.isEnd(command)) {
+            transactions.forEachRead(this::begins);
+        } else {
+            begins(command, args, row.selected());
+        }
+    }
+
     /**
      * Listens for the keys of a command that is about to run on a numbered database. It may be called more than once
      * for a command, which may be offered again.
      */
-    void begins(Command command, Args args, int number) {
+    private void begins(Command command, Args args, int number) {
         if (keeps(command)) {
             keep(command, args, number);
         }
@@ -194,8 +206,24 @@ final class TrackedKeys implements Session.Tracking {
         }
     }
 
+    /** Forgets the client's writes, because its next ones go to another group, whose bundles have numbers of their own. */
+    void forgetWrites() {
+        if (ownWrites != null) {
+            ownWrites.clear();
+        }
+    }
+
+    /** Told that keys have gone to another group: this node may not have applied their last changes in the one before. */
+    void moved() {
+        if (options.mode() != Mode.OFF) {
+            allChanged();
+        }
+    }
+
     private boolean isOwn(Writer by) {
-        return ownWrites != null && by.origin() == lane.origin() && ownWrites.has(by.sequence(), by.place());
+        return ownWrites != null
+                && by.origin() == lane.origin(session.home())
+                && ownWrites.has(by.sequence(), by.place());
     }
 
     private void listen(Name read) {
@@ -260,7 +288,8 @@ final class TrackedKeys implements Session.Tracking {
     /** Told that this node does not know what has changed, and may never know again. */
     void missed() {
         if (options.mode() == Mode.BROADCAST
-                && session.home().replica().stoppage().isPresent()) {
+                && session.routing().newest().routes().stream()
+                        .anyMatch(route -> route.replica().stoppage().isPresent())) {
             // Other nodes answer what the client reads from now on. It learns so by the end of its connection, as
             // subscribers do.
             connection.kill();

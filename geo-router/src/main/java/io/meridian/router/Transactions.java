@@ -12,18 +12,21 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
+import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH of one session. For the lane's thread. */
-final class Transactions implements Session.Transacting {
+final class Transactions implements Session.Transacting, Routing.Transacted {
     // Only for the local commands of a transaction, which run with it.
     private final Session session;
     private final ClientRow row;
@@ -72,6 +75,8 @@ final class Transactions implements Session.Transacting {
 
         final NavigableSet<Transaction.Watch> watches = new TreeSet<>(ORDER);
         int bytes;
+        // Of the layout under which the first one was watched: another group has other versions.
+        long generation;
         // Of keys that are about to be watched.
         long comingBytes;
 
@@ -104,8 +109,23 @@ final class Transactions implements Session.Transacting {
         return running;
     }
 
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return multi != null;
+    }
+
+    @Override
+    public void forEachQueued(BiConsumer<Spec, Args> action) {
+        if (multi != null) {
+            multi.forEachOfGroup(action);
+        }
+    }
+
+    @Override
+    public Optional<Bytes> watchedKey() {
+        return watched.watches.isEmpty()
+                ? Optional.empty()
+                : Optional.of(watched.watches.first().key());
     }
 
     /** Looks at the reads that were queued since MULTI. */
@@ -225,6 +245,9 @@ final class Transactions implements Session.Transacting {
         if (queued.isSpoiled()) {
             return new Reply.Failure("EXECABORT Transaction discarded because of previous errors.");
         }
+        if (!kept.watches.isEmpty() && kept.generation != login.generation()) {
+            return Reply.NIL_ARRAY;
+        }
         queued.forbid(login);
         if (queued.isRepeatable()) {
             // Only now: when the transaction began, this node may not have known the users yet.
@@ -296,6 +319,9 @@ final class Transactions implements Session.Transacting {
         int number = row.selected();
         // If the watches are forgotten meanwhile (DISCARD, RESET), the keys are added to a set at which nobody looks.
         Watched into = watched;
+        if (into.watches.isEmpty()) {
+            into.generation = login.generation();
+        }
         NavigableSet<Bytes> added = new TreeSet<>();
         long memory = into.memory();
         for (Bytes key : keys) {
@@ -320,7 +346,7 @@ final class Transactions implements Session.Transacting {
         Query versions = view -> new Reply.Array(keys.stream()
                 .<Reply>map(key -> new Reply.Int(view.versionOf(key)))
                 .toList());
-        Reply reply = replica.read(login.databaseId(), number, versions);
+        Reply reply = replica.read(login.databaseId(), number, versions.answering());
         if (!(reply instanceof Reply.Array array)) {
             return reply;
         }

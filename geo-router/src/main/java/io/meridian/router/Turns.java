@@ -3,6 +3,7 @@ package io.meridian.router;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Effects.Name;
 import java.util.ArrayList;
@@ -99,7 +100,11 @@ public final class Turns {
      * called once that is over.
      */
     public Runnable ask(Replica replica, Request request, Completion completion) {
-        return groups.computeIfAbsent(replica.group(), _ -> new Group(replica)).ask(request, completion);
+        // A group that was removed may have come again under its name.
+        return groups.compute(
+                        replica.group(),
+                        (_, known) -> known != null && known.replica.equals(replica) ? known : new Group(replica))
+                .ask(request, completion);
     }
 
     /** This node's monotonic clock. */
@@ -281,10 +286,11 @@ public final class Turns {
 
         private long offered(Name name, Waiter waiter, boolean isFirst) {
             long[] offered = {0};
-            Reply reply = replica.read(name.database(), name.number(), view -> {
+            Command.Query count = view -> {
                 offered[0] = waiter.request.blocking().offer().count().of(view, name.key(), isFirst);
                 return Reply.OK;
-            });
+            };
+            Reply reply = replica.read(name.database(), name.number(), count.answering());
             hasMissed |= reply instanceof Reply.Failure;
             return offered[0];
         }

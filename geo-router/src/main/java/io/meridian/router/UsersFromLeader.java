@@ -25,7 +25,7 @@ final class UsersFromLeader {
     /** Asks for all users that this node cannot tell. To be called about once a second; answers come later. */
     void ask() {
         for (DatabaseUsers users : router.credentials().untold()) {
-            GroupRoute route = router.route(users.database().placement().group().toString());
+            GroupRoute route = router.layouts().of(users.database().id()).now().main();
             String leader = route.leader().orElse("");
             if (leader.isEmpty()) {
                 route.failed("", "");

@@ -19,7 +19,7 @@ class FloorsTest {
     private final EngineReplica replica = new EngineReplica("us/0", "us-1");
     private final GroupRoute route =
             new GroupRoute(0, Topologies.of("us us-1").groups().getFirst(), replica, "us-1");
-    private final Floors floors = new Floors(List.of(route), LoneNode.tokens());
+    private final Floors floors = new Floors(() -> List.of(route), LoneNode.tokens());
 
     @AfterEach
     void close() {

@@ -23,10 +23,12 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Occasion;
 import io.meridian.engine.keyspace.RemovalCounts;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.engine.keyspace.ScriptWork;
 import io.meridian.store.Proposal.Waiting;
 import io.meridian.store.time.GroupClock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +78,7 @@ final class AppliedState {
     private volatile long aheadMillis;
     private volatile long memoryBytes;
     private volatile RemovalCounts removalCounts = RemovalCounts.NONE;
+    private volatile Map<Integer, Residence> residences = Map.of();
     private volatile int groupLevel = GroupLevels.BASE;
     private volatile @Nullable String failure;
     // The old state is let go of, and the new one not loaded yet; changed under the exclusive lock.
@@ -118,6 +121,10 @@ final class AppliedState {
     /** What was removed since the replica was opened because it had ended, or because memory was full. */
     RemovalCounts removalCounts() {
         return removalCounts;
+    }
+
+    Map<Integer, Residence> residences() {
+        return residences;
     }
 
     /** The level that the group is at, as far as it is applied here. */
@@ -372,6 +379,7 @@ final class AppliedState {
         memoryBytes = state.memoryBytes();
         removalCounts = state.removalCounts();
         groupLevel = state.level();
+        residences = state.residences();
     }
 
     /** Runs the bundles that have only reads, from one on, up to the next that has writes; gives that one's place. */

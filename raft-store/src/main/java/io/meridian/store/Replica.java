@@ -12,6 +12,7 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.keyspace.CatalogDocument;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.store.ReplicaStatus.Role;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.Standing;
@@ -220,6 +221,16 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     @Override
     public long memoryBytesMax(int database) {
         return store.memoryRules().bytesMaxOf(database);
+    }
+
+    @Override
+    public Map<Integer, Residence> residences() {
+        return state.residences();
+    }
+
+    /** This replica, for moving keys of a database out of it. */
+    public DepartingKeys departing() {
+        return new DepartingKeys(state, store.room());
     }
 
     @Override

@@ -12,9 +12,11 @@ import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.ImportProgress;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.engine.keyspace.ScriptTexts;
 import java.util.function.Supplier;
 
@@ -45,9 +47,16 @@ final class Executor {
     Reply write(int database, int number, Args line, Moment at, boolean isFull) {
         if (commands.requireAgain(line) instanceof Command.Write write) {
             keys.effects().event(write.spec().event());
-            return lacksMemory(write.spec(), isFull)
-                    ? Errors.OUT_OF_MEMORY
-                    : run(write.parser().parseAgain(line), database, number, at, isFull);
+            if (lacksMemory(write.spec(), isFull)) {
+                return Errors.OUT_OF_MEMORY;
+            }
+            Residence partial = keys.partial(database);
+            if (partial != null
+                    && !write.spec().has(Flag.FROM_NODES)
+                    && !Spread.isServed(partial, write.spec(), line)) {
+                return Errors.MOVED;
+            }
+            return run(write.parser().parseAgain(line), database, number, at, isFull);
         }
         throw new CorruptEntryException("a command that is no write: " + line.textAt(0));
     }

@@ -11,16 +11,20 @@ import io.meridian.engine.command.GroupLevels;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.keyspace.CatalogDocument;
+import io.meridian.engine.keyspace.Departure;
 import io.meridian.engine.keyspace.Digest;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.EvictionPolicy;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Occasion;
 import io.meridian.engine.keyspace.RemovalCounts;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.engine.keyspace.UseClock;
 import io.meridian.engine.keyspace.Victims;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +88,7 @@ public final class GroupState {
      */
     public void beginAnew() {
         keys.beside().catalog(CatalogDocument.NONE);
+        keys.beside().residences().takeBackMoves();
         incarnation = 0;
     }
 
@@ -95,6 +100,16 @@ public final class GroupState {
     /** The cluster's catalog, where this is the group that keeps it. */
     public CatalogDocument catalog() {
         return keys.beside().catalog();
+    }
+
+    /** What the group holds of the databases that have moved, by their ids; does not change. */
+    public Map<Integer, Residence> residences() {
+        return keys.beside().residences().all();
+    }
+
+    /** See {@link GroupKeys#beginDeparture}; under the shared lock. */
+    public Departure beginDeparture(int database, Layout from, Layout to, String target) {
+        return keys.beginDeparture(database, from, to, target);
     }
 
     /** The index of the last entry that was applied wholly; 0 at first. */

@@ -16,10 +16,12 @@ import io.meridian.engine.command.KeyFlag;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.engine.keyspace.ScriptTexts;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,8 @@ public class ReadExecution implements Execution {
             new Reply.Failure("ERR Write commands are not allowed from read-only scripts.");
 
     private static final Reply.Failure NOT_IMPORTED = new Reply.Failure("ERR an import takes no such command");
+    private static final Reply.Failure ELSEWHERE =
+            new Reply.Failure("CROSSREGION Script attempted to access keys that have another home");
     private static final String WITH_ONLY_KEYS = " in Lua scripts when 'allow-key-locking' flag is set";
 
     /** About how many bytes a small key and its value take beside their own. */
@@ -203,6 +207,10 @@ public class ReadExecution implements Execution {
         });
         if (declared != null) {
             checkDeclared(declared, command.spec(), line);
+        }
+        Residence partial = keys.partial();
+        if (partial != null && !Spread.isServed(partial, command.spec(), line)) {
+            throw new CommandException(partial.servesAny() ? ELSEWHERE : Errors.MOVED);
         }
         return command;
     }

@@ -36,6 +36,13 @@ public abstract sealed class Command {
         return with(spec.tells(event));
     }
 
+    /** This command, which is run in this way where its keys are in several groups. */
+    public final Command spread(Spread how) {
+        return this instanceof Read read && how.isOfAll()
+                ? new Read(spec.spread(how), Spread.checking(read.parser), read.blocking)
+                : with(spec.spread(how));
+    }
+
     /** This command, brought by a group level above the base. */
     public final Command atLevel(int level) {
         if (this instanceof Local) {
@@ -168,6 +175,11 @@ public abstract sealed class Command {
             } catch (StackOverflowError broken) {
                 return Reply.Failure.broken(broken);
             }
+        }
+
+        /** This query, with a refusal as its reply. */
+        default Query answering() {
+            return keys -> answer(keys);
         }
 
         /**

@@ -27,6 +27,7 @@ public final class Spec {
     private final EnumSet<Flag> flags;
     private final boolean addsNothing;
     private final KeyEvent event;
+    private final Spread spread;
     private final boolean subcommand;
     private final int groupLevel;
     private final int fixedBelow;
@@ -53,6 +54,7 @@ public final class Spec {
                         && !keys.isEmpty()
                         && keys.stream().allMatch(spec -> spec.flags().contains(KeyFlag.DELETE)));
         this.event = KeyEvent.like(name);
+        this.spread = Spread.ONE;
         this.subcommand = name.indexOf('|') >= 0;
         this.groupLevel = GroupLevels.BASE;
         this.fixedBelow = GroupLevels.BASE;
@@ -60,7 +62,7 @@ public final class Spec {
         this.container = false;
     }
 
-    private Spec(Spec row, KeyEvent event, int groupLevel, int fixedBelow, int id, boolean container) {
+    private Spec(Spec row, KeyEvent event, Spread spread, int groupLevel, int fixedBelow, int id, boolean container) {
         this.name = row.name;
         this.arity = row.arity;
         this.keys = row.keys;
@@ -69,6 +71,7 @@ public final class Spec {
         this.flags = row.flags;
         this.addsNothing = row.addsNothing;
         this.event = event;
+        this.spread = spread;
         this.subcommand = row.subcommand;
         this.groupLevel = groupLevel;
         this.fixedBelow = fixedBelow;
@@ -77,20 +80,24 @@ public final class Spec {
     }
 
     Spec tells(KeyEvent other) {
-        return new Spec(this, other, groupLevel, fixedBelow, id, container);
+        return new Spec(this, other, spread, groupLevel, fixedBelow, id, container);
+    }
+
+    Spec spread(Spread how) {
+        return new Spec(this, event, how, groupLevel, fixedBelow, id, container);
     }
 
     Spec atLevel(int level) {
-        return new Spec(this, event, level, fixedBelow, id, container);
+        return new Spec(this, event, spread, level, fixedBelow, id, container);
     }
 
     Spec fixedBelow(int level) {
-        return new Spec(this, event, groupLevel, level, id, container);
+        return new Spec(this, event, spread, groupLevel, level, id, container);
     }
 
     /** The row as it stands in one table; another table may have it at another place. */
     Spec inTable(int position, boolean hasSubcommands) {
-        return new Spec(this, event, groupLevel, fixedBelow, position, hasSubcommands);
+        return new Spec(this, event, spread, groupLevel, fixedBelow, position, hasSubcommands);
     }
 
     public String name() {
@@ -133,6 +140,11 @@ public final class Spec {
     /** What the command does to the keys that it changes, unless it names something else while it runs. */
     public KeyEvent event() {
         return event;
+    }
+
+    /** How the command is run in a database whose keys are in several groups. */
+    public Spread spread() {
+        return spread;
     }
 
     public Set<Flag> flags() {

@@ -5,7 +5,9 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.keyspace.Effects;
+import io.meridian.engine.keyspace.Residence;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -67,6 +69,11 @@ public interface Replica {
     /** How many bytes of heap a database may take by this node's rules; {@link Long#MAX_VALUE} where it has none. */
     default long memoryBytesMax(int database) {
         return Long.MAX_VALUE;
+    }
+
+    /** What the group holds of the databases that have moved, by their ids, as far as it is applied here. */
+    default Map<Integer, Residence> residences() {
+        return Map.of();
     }
 
     /** The nodes that keep the group below a level, each with why; empty when it will soon be there. */

@@ -5,9 +5,12 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Execution;
+import io.meridian.engine.command.Spread;
+import io.meridian.engine.keyspace.Residence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -49,6 +52,9 @@ public record Transaction(
     /** Runs the commands; answers nil, and runs nothing, when a watched key has changed. */
     @Override
     public Reply in(Execution execution) {
+        if (!isServed(execution)) {
+            return Errors.MOVED;
+        }
         for (Watch watch : watches) {
             if (!execution.keys().numbered(watch.number()).isUnchanged(watch.key(), watch.version())) {
                 return Reply.NIL_ARRAY;
@@ -67,6 +73,19 @@ public record Transaction(
                     });
         }
         return new Reply.Array(replies);
+    }
+
+    /** Whether the group has all keys that the commands name. */
+    private boolean isServed(Execution execution) {
+        Residence partial = execution.keys().partial();
+        return partial == null
+                || (partial.servesAny()
+                        && commands.stream()
+                                .allMatch(step -> !(step instanceof Queued queued)
+                                        || execution
+                                                .specOf(queued.args())
+                                                .map(spec -> Spread.isServed(partial, spec, queued.args()))
+                                                .orElse(true)));
     }
 
     /** The transaction as bytes, for another node that is to run it. */

@@ -12,6 +12,7 @@ import io.meridian.engine.family.connection.TrackingCommands;
 import io.meridian.engine.family.connection.TransactionCommands;
 import io.meridian.engine.family.dump.DumpCommands;
 import io.meridian.engine.family.dump.ImportCommands;
+import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.generic.ExpiryCommands;
 import io.meridian.engine.family.generic.KeyCommands;
 import io.meridian.engine.family.generic.KeyspaceCommands;
@@ -92,6 +93,7 @@ public final class AllCommands {
                             ListCommands.ALL, //
                             MemoryCommands.ALL, //
                             MeridianCommands.ALL, //
+                            MoveCommands.of(VALUES), //
                             ObjectCommands.ALL, //
                             PubSubCommands.ALL, //
                             ScriptCommands.runningCommandsOf(AllCommands::table), //

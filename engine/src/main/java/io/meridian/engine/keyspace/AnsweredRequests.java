@@ -8,6 +8,7 @@ import io.meridian.engine.value.HeapBytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -138,9 +139,25 @@ public final class AnsweredRequests {
 
     /** All requests as they are now, to be written later; shares keys and answers, which never change. */
     Frozen frozen() {
-        List<Kept> all = new ArrayList<>(requests.size());
-        requests.forEach((key, request) -> all.add(new Kept(key, request, answers.getOrDefault(key, Bytes.EMPTY))));
-        return new Frozen(all);
+        return frozenSince(Long.MIN_VALUE);
+    }
+
+    /** The same of the newest requests, back to the last one that was applied before a time. */
+    Frozen frozenSince(long millis) {
+        List<Kept> all = new ArrayList<>();
+        for (Map.Entry<Bytes, Request> one : requests.reversed().entrySet()) {
+            if (one.getValue().millis() < millis) {
+                break;
+            }
+            all.add(new Kept(one.getKey(), one.getValue(), answers.getOrDefault(one.getKey(), Bytes.EMPTY)));
+        }
+        return new Frozen(all.reversed());
+    }
+
+    void clear() {
+        while (!requests.isEmpty()) {
+            forgetFirst();
+        }
     }
 
     private record Kept(Bytes key, Request request, Bytes answer) {}
@@ -159,9 +176,15 @@ public final class AnsweredRequests {
         }
     }
 
-    void readFrom(ByteReader in) {
+    /** Adds the requests that {@link Frozen#writeTo} wrote, unless they are known, each as applied so much later. */
+    void addFrom(ByteReader in, long laterMillis) {
         for (int left = in.count(); left > 0; left--) {
-            keep(in.bytes(), new Request(in.i64(), in.i64()), in.bytes(), Long.MAX_VALUE);
+            Bytes key = in.bytes();
+            Request request = new Request(in.i64(), in.i64() + laterMillis);
+            Bytes answer = in.bytes();
+            if (!requests.containsKey(key)) {
+                keep(key, request, answer, Long.MAX_VALUE);
+            }
         }
     }
 }

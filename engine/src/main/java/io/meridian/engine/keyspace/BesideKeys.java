@@ -7,14 +7,14 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * What the databases of a group have beside their keys: scripts, users, answers to requests that may be repeated, what
- * their clients have used, and how far an import is; and the cluster's catalog. Replicated as keys are.
- *
+ * their clients have used, how far an import is, and which of their keys are here; and the cluster's catalog. Replicated as keys are.
  *
  * <p>Changed under the group's exclusive lock, read under its shared lock.
  */
@@ -25,10 +25,12 @@ public final class BesideKeys {
     private static final int USAGE = 4;
     private static final int CATALOG = 5;
     private static final int IMPORT = 6;
+    private static final int RESIDENCE = 7;
 
     private final MemoryAccount memory;
     private final LongConsumer room;
     private final Effects effects;
+    private final Residences residences;
     // By database; only of databases that have some.
     private final TreeMap<Integer, ScriptTexts> scripts = new TreeMap<>();
     private final TreeMap<Integer, AclUsers> users = new TreeMap<>();
@@ -57,6 +59,41 @@ public final class BesideKeys {
         this.memory = memory;
         this.room = room;
         this.effects = effects;
+        this.residences = new Residences(memory);
+    }
+
+    public Residences residences() {
+        return residences;
+    }
+
+    /**
+     * Forgets what a database has here for keys that have moved away.
+     *
+     * @param ofMain whether that is what only its main group has
+     * @param ofAll whether it is what each of its groups has
+     */
+    void forget(int database, boolean ofMain, boolean ofAll) {
+        if (ofMain) {
+            users.remove(database);
+            usages.remove(database);
+            imports.remove(database);
+        }
+        if (ofAll) {
+            scriptsToChange(database).clearAll();
+            answersToChange(database).clear();
+        }
+    }
+
+    void users(int database, AclUsers moved) {
+        users.put(database, moved);
+    }
+
+    void usage(int database, UsageByDay moved) {
+        usages.put(database, moved);
+    }
+
+    Optional<AnsweredRequests> answers(int database) {
+        return Optional.ofNullable(answers.get(database));
     }
 
     /** The scripts that a database knows: to be read only. */
@@ -120,8 +157,7 @@ public final class BesideKeys {
      *
      * <pre>
      * beside = (kind:u8 database:varint content)*
-     * kind   = 1 scripts | 2 users | 3 answers | 4 usage | 5 catalog | 6 import
-     *
+     * kind   = 1 scripts | 2 users | 3 answers | 4 usage | 5 catalog | 6 import | 7 residence
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -142,6 +178,10 @@ public final class BesideKeys {
             }));
         }
         imports.forEach((database, last) -> all.add(new Frozen(IMPORT, database, last::writeTo)));
+        residences
+                .all()
+                .keySet()
+                .forEach(database -> all.add(new Frozen(RESIDENCE, database, residences.frozen(database))));
         return out -> all.forEach(one -> one.writeTo(out));
     }
 
@@ -153,11 +193,12 @@ public final class BesideKeys {
             switch (kind) {
                 case SCRIPTS -> scriptsToChange(database).readFrom(in);
                 case USERS -> users.put(database, AclUsers.readFrom(in));
-                case ANSWERS -> answersToChange(database).readFrom(in);
+                case ANSWERS -> answersToChange(database).addFrom(in, 0);
                 case USAGE -> usages.put(database, UsageByDay.readFrom(in));
                 case CATALOG ->
                     catalog = new CatalogDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));
+                case RESIDENCE -> residences.readFrom(database, in);
                 default -> throw new CorruptBytesException("something of kind " + kind + " beside its keys");
             }
         }

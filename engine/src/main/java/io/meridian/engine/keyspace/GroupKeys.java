@@ -39,6 +39,8 @@ public final class GroupKeys {
     private final Effects effects = new Effects();
     private final NumberedKeys none;
     private final BesideKeys beside = new BesideKeys(memory, room::takes, effects);
+    private final Residences residences = beside.residences();
+    private @Nullable Departure departure;
     private @Nullable NumberedKeys[][] databases = new @Nullable NumberedKeys[0][];
     private long version;
     private long aheadMillis;
@@ -150,6 +152,43 @@ public final class GroupKeys {
         effects.takeOver(earlier.effects);
         useClock.follow(earlier.useClock);
         removalCounts = earlier.removalCounts;
+        if (earlier.departure != null) {
+            earlier.departure.fail("this node's replica has received a copy");
+        }
+    }
+
+    /** What this group serves of a database where that is not all of it; else null. */
+    public @Nullable Residence partial(int database) {
+        return residences.partial(database);
+    }
+
+    /** Begins to read the keys that a layout gives to another group; under the shared lock. Ends any that was begun before. */
+    public Departure beginDeparture(int database, Layout from, Layout to, String target) {
+        if (departure != null) {
+            departure.fail("another move has begun");
+            departed(departure);
+        }
+        Departure begun = new Departure(this, database, from, to, target);
+        departure = begun;
+        showDeparture(database);
+        return begun;
+    }
+
+    void departed(Departure ended) {
+        if (ended.equals(departure)) {
+            departure = null;
+            showDeparture(ended.database());
+        }
+    }
+
+    private void showDeparture(int database) {
+        for (int number = 0; database < databases.length && number < NUMBERS; number++) {
+            NumberedKeys keys = databases[database][number];
+            if (keys != null) {
+                keys.departure = departure;
+                keys.departingNumber = number;
+            }
+        }
     }
 
     /** The effects of entries that clients of this node wait for. */
@@ -263,16 +302,21 @@ public final class GroupKeys {
 
     /**
      * Keys of a database that give way, by what this node knows of their use; under the shared lock. None does while
-     * an import is under way, whose next commands count on them.
+     * an import is under way, whose next commands count on them, nor while keys arrive from another group.
      *
      * @param bytes what they are to take together, if there are so many
      * @param keysMax no more keys than this
      * @param chance another one for each call
      */
     public Victims victims(int database, EvictionPolicy policy, long bytes, int keysMax, long chance, long nowMillis) {
-        return database < databases.length && !beside.importProgress(database).isUnderWay(nowMillis)
+        return database < databases.length && !keepsAll(database, nowMillis)
                 ? EvictionSample.choose(databases[database], policy, bytes, keysMax, chance)
                 : Victims.NONE;
+    }
+
+    private boolean keepsAll(int database, long nowMillis) {
+        return beside.importProgress(database).isUnderWay(nowMillis)
+                || residences.isAt(database, Residence.Stage.ARRIVING);
     }
 
     /**
@@ -282,8 +326,7 @@ public final class GroupKeys {
      * @param chosenAt the group's version when the keys were chosen
      */
     public int evict(int database, int number, long chosenAt, List<Bytes> keys, long nowMillis) {
-        boolean allStay = removals.emptiedAt(database, number) > chosenAt
-                || beside.importProgress(database).isUnderWay(nowMillis);
+        boolean allStay = removals.emptiedAt(database, number) > chosenAt || keepsAll(database, nowMillis);
         int removed = 0;
         effects.beginWithoutWriter();
         for (Bytes key : keys) {
@@ -309,8 +352,16 @@ public final class GroupKeys {
             return false;
         }
         boolean wasThere = Slot.end(old) > nowMillis;
-        effects.changed(database, number, key, wasThere ? event : KeyEvent.EXPIRED);
+        if (serves(database, key)) {
+            effects.changed(database, number, key, wasThere ? event : KeyEvent.EXPIRED);
+        }
         return wasThere;
+    }
+
+    /** Whether a key is this group's: one that is on its way in or out ends here too, but its clients hear that from its own. */
+    boolean serves(int database, Bytes key) {
+        Residence partial = residences.partial(database);
+        return partial == null || partial.serves(key);
     }
 
     /** How many keys there are, ended ones included. */
@@ -373,10 +424,15 @@ public final class GroupKeys {
         Object slot = java.util.Objects.requireNonNull(keys.partEnds.first());
         Bytes key = Slot.key(slot);
         int removed = keys.removeEndedParts(nowMillis, limit, ++version);
-        effects.changed(database, number, key, KeyEvent.HEXPIRED);
+        boolean isTold = serves(database, key);
+        if (isTold) {
+            effects.changed(database, number, key, KeyEvent.HEXPIRED);
+        }
         int parts = removed;
         if (keys.find(key) == null) {
-            effects.happened(database, number, key, KeyEvent.DEL);
+            if (isTold) {
+                effects.happened(database, number, key, KeyEvent.DEL);
+            }
             // The key went as one, with all of them still in its value. Redis, too, counts each, and not the key.
             parts = Slot.value(slot).endingParts();
         }
@@ -442,12 +498,19 @@ public final class GroupKeys {
     }
 
     void clear(int database, int number) {
-        NumberedKeys keys = at(database, number);
         // Asks for keys, not for the object: an empty numbered database has none on a replica that came from a
         // snapshot.
-        if (keys.table.size() > 0) {
-            memory.add(-keys.memoryBytes());
+        if (at(database, number).table.size() > 0) {
             noteEmptied(database, number);
+            drop(database, number);
+        }
+    }
+
+    /** Removes all keys of a numbered database, and tells nobody. */
+    void drop(int database, int number) {
+        NumberedKeys keys = at(database, number);
+        if (keys != none) {
+            memory.add(-keys.memoryBytes());
             databases[database][number] = null;
         }
     }
@@ -463,6 +526,10 @@ public final class GroupKeys {
     private void noteEmptied(int database, int number) {
         removals.emptied(database, number, version);
         effects.emptied(database, number);
+        residences.emptied(database);
+        if (departure != null && departure.database() == database) {
+            departure.fail("a client has emptied or exchanged a numbered database");
+        }
     }
 
     /** Whether a key that is not there has not been there since the group had this version. */
@@ -507,5 +574,8 @@ public final class GroupKeys {
             }
         }
         databases[database][number] = keys;
+        if (departure != null && departure.database() == database) {
+            showDeparture(database);
+        }
     }
 }

@@ -137,4 +137,7 @@ public interface Keyspace extends KeyspaceView {
 
     /** What the database's clients have used, to be changed as well. */
     UsageByDay usageToChange();
+
+    /** The steps by which keys of the database come to this group, or leave it. */
+    MoveSteps moveSteps();
 }

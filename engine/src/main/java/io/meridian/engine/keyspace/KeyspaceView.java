@@ -7,6 +7,7 @@ import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one numbered database as they are at one time; cannot change them.
@@ -46,6 +47,16 @@ public interface KeyspaceView {
      * above 0.
      */
     long aheadMillis();
+
+    /**
+     * What the group serves of the database where that is not all of it; else null. A look at another key is refused with
+     * {@link io.meridian.engine.Errors#MOVED}.
+     */
+    @Nullable
+    Residence partial();
+
+    /** The generation of the database's layout, as far as this group knows. */
+    long generation();
 
     /**
      * The group's level: what a write does, and what a transaction answers, changes with that and never with the

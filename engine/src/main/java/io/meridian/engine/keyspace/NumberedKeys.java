@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** All keys of one numbered database, with the indexes of those that end, and of those with parts that do. */
@@ -17,6 +18,11 @@ final class NumberedKeys {
     /** The running snapshot's view of these keys, as long as it wants to know of changes. */
     @Nullable
     SnapshotPart part;
+    /** Who copies these keys to another group, and the number that they have for it. */
+    @Nullable
+    Departure departure;
+
+    int departingNumber;
 
     NumberedKeys(GroupKeys.Common common, KeyUses uses) {
         this(
@@ -95,6 +101,7 @@ final class NumberedKeys {
         }
         Object old = table.remove(tag, key);
         if (old != null) {
+            noteDeparting(tag, key);
             removals.removed(tag, Slot.version(old));
             count(-Slot.memoryBytes(old));
             leaveIndexes(old);
@@ -130,7 +137,7 @@ final class NumberedKeys {
 
     /** Notes an entry before it is changed in place: a running snapshot keeps its state, and the account its size. */
     void beforeChange(Bytes key, Entry entry) {
-        if (part != null) {
+        if (part != null || departure != null) {
             save(table.tagOf(key), key);
         }
         memory.beforeChange(entry);
@@ -189,5 +196,32 @@ final class NumberedKeys {
         if (part != null) {
             part.beforeChange(tag, key);
         }
+        noteDeparting(tag, key);
+    }
+
+    private void noteDeparting(int tag, Bytes key) {
+        if (departure != null) {
+            departure.changes(departingNumber, tag, key);
+        }
+    }
+
+    /**
+     * Visits slots in the order of their tags, from one on; returns the tag to go on from, or {@link KeyTable#TAG_END}.
+     *
+     * @param visitor changes nothing, and tells how much of the budget a slot has taken
+     */
+    long visitFrom(long from, long budget, ToLongFunction<Object> visitor) {
+        KeyTable.Walk walk = table.walkFrom(from);
+        long taken = 0;
+        int last = 0;
+        while (walk.advance()) {
+            // Keys with the same tag stay together: a tag could not tell them apart.
+            if (taken >= budget && walk.tag() != last) {
+                return Integer.toUnsignedLong(walk.tag());
+            }
+            last = walk.tag();
+            taken += visitor.applyAsLong(walk.slot());
+        }
+        return KeyTable.TAG_END;
     }
 }

@@ -210,11 +210,18 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public AclUsers usersToChange() {
+        requireMain();
         return keys.beside().usersToChange(database);
     }
 
     @Override
     public UsageByDay usageToChange() {
+        requireMain();
         return keys.beside().usageToChange(database);
+    }
+
+    @Override
+    public MoveSteps moveSteps() {
+        return new MoveSteps(keys, database, nowMillis(), version);
     }
 }

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Moment;
 import io.meridian.engine.acl.AclUsers;
@@ -111,6 +112,40 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public @Nullable Residence partial() {
+        return keys.partial(database);
+    }
+
+    @Override
+    public long generation() {
+        Residence known = keys.beside().residences().all().get(database);
+        return known == null ? 0 : known.layout().generation();
+    }
+
+    /** Refuses the command unless the group has the database's users. */
+    final void requireMain() {
+        Residence partial = partial();
+        if (partial != null && !partial.isMain()) {
+            throw new CommandException(Errors.MOVED);
+        }
+    }
+
+    private void requireAny() {
+        Residence partial = partial();
+        if (partial != null && !partial.servesAny()) {
+            throw new CommandException(Errors.MOVED);
+        }
+    }
+
+    /** The keys among which a key is, if it is there; refuses the command where it is another group's. */
+    private NumberedKeys heldFor(Bytes key) {
+        if (!keys.serves(database, key)) {
+            throw new CommandException(Errors.MOVED);
+        }
+        return keys.at(database, number);
+    }
+
+    @Override
     public int groupLevel() {
         return keys.level();
     }
@@ -139,16 +174,19 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public ScriptTexts scripts() {
+        requireAny();
         return keys.beside().scripts(database);
     }
 
     @Override
     public AclUsers users() {
+        requireMain();
         return keys.beside().users(database);
     }
 
     @Override
     public UsageByDay usage() {
+        requireMain();
         return keys.beside().usage(database);
     }
 
@@ -179,7 +217,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public void fetchAhead(Iterator<Bytes> coming) {
-        if (KeysAhead.isOfUse(held())) {
+        if (KeysAhead.isOfUse(keys.at(database, number))) {
             KeysAhead ahead = keys.ahead();
             for (int i = 0; i < KeysAhead.COUNT && coming.hasNext(); i++) {
                 ahead.add(database, number, coming.next());
@@ -235,7 +273,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public boolean isUnchanged(Bytes key, long version) {
-        Object slot = held().find(key);
+        Object slot = heldFor(key).find(key);
         if (slot != null && !hides(slot)) {
             return Slot.version(slot) == version;
         }
@@ -286,7 +324,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             }
             if (skip > 0) {
                 skip--;
-            } else if (!hides(walk.slot())) {
+            } else if (shows(walk.slot())) {
                 return Optional.of(Slot.key(walk.slot()));
             } else {
                 looksAt(1);
@@ -310,7 +348,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             }
             last = walk.tag();
             seen++;
-            if (!hides(walk.slot())) {
+            if (shows(walk.slot())) {
                 var _ = visitor.test(Slot.key(walk.slot()), Slot.value(walk.slot()));
             }
         }
@@ -321,7 +359,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public void forEach(BiPredicate<Bytes, Value> visitor) {
         KeyTable.Walk walk = held().table.walkFrom(0);
         while (walk.advance()) {
-            if (!hides(walk.slot()) && !visitor.test(Slot.key(walk.slot()), Slot.value(walk.slot()))) {
+            if (shows(walk.slot()) && !visitor.test(Slot.key(walk.slot()), Slot.value(walk.slot()))) {
                 return;
             }
         }
@@ -343,6 +381,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     final NumberedKeys held() {
+        requireAny();
         return keys.at(database, number);
     }
 
@@ -368,13 +407,13 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** The slot of a key that has not ended. */
     final @Nullable Object slotOf(Bytes key) {
-        Object slot = held().find(key);
+        Object slot = heldFor(key).find(key);
         return slot == null || hides(slot) ? null : slot;
     }
 
     /** The slot of a key that has not ended, for a command that uses the key. */
     final @Nullable Object usedSlotOf(Bytes key) {
-        NumberedKeys held = held();
+        NumberedKeys held = heldFor(key);
         Object slot = held.use(key, held.countsUses() ? seed() : 0);
         return slot == null || hides(slot) ? null : slot;
     }
@@ -385,6 +424,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             throw Errors.wrongType();
         }
         return type.cast(value);
+    }
+
+    /** Whether a walk shows a slot: the group may have keys that are on their way in or out. */
+    private boolean shows(Object slot) {
+        return (partial() == null || keys.serves(database, Slot.key(slot))) && !hides(slot);
     }
 
     private boolean hides(Object slot) {

@@ -141,6 +141,18 @@ public final class ScriptTexts {
         runBytes = 0;
     }
 
+    /** Forgets all scripts and functions. */
+    void clearAll() {
+        clear();
+        libraries.clear();
+    }
+
+    /** Has the scripts and functions that {@link Frozen#writeTo} wrote, and no others. */
+    void replace(ByteReader in) {
+        clearAll();
+        readFrom(in);
+    }
+
     boolean isEmpty() {
         return loaded.isEmpty() && run.isEmpty() && libraries.all().isEmpty();
     }

@@ -71,6 +71,9 @@ public interface Value {
         return 0;
     }
 
+    /** Makes all of the group's times in it so much later, or earlier: it has come from a group with another time. */
+    default void shiftTimes(long millis) {}
+
     /**
      * Writes the content for a snapshot or a digest: all that any command can show or pick from, in an order that is
      * the same on every replica, and nothing of how it happens to be laid out. The type's reader makes an equal value

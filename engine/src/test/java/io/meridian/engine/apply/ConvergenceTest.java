@@ -222,7 +222,7 @@ class ConvergenceTest {
         return line;
     }
 
-    private static boolean isWrite(Args line) {
+    static boolean isWrite(Args line) {
         try {
             if (AllCommands.TABLE.require(line) instanceof Command.Write write) {
                 var _ = write.parser().parse(line);

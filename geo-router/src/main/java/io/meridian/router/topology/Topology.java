@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.topology;
 
+import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.GroupRecord;
+import io.meridian.proto.LayoutRecord;
 import io.meridian.proto.Lineage;
+import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
 import java.util.Comparator;
@@ -148,6 +152,42 @@ public final class Topology {
             }
         }
         return new Topology(changed.build());
+    }
+
+    /** Which groups have a database's keys, as of the last move that has ended. */
+    public Layout layoutOf(Database database) {
+        return record.getLayoutsList().stream()
+                .filter(kept -> kept.getDatabase() == database.id())
+                .findFirst()
+                .map(kept -> layoutOf(kept.getLayout()))
+                .orElseGet(() -> Layout.first(database.placement().group().toString()));
+    }
+
+    /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */
+    public static Layout layoutOf(ByteString kept) {
+        return Layout.decoded(Bytes.of(kept.toByteArray()));
+    }
+
+    /** A database's layout as the catalog keeps it. */
+    public static LayoutRecord recordOf(int database, Layout layout) {
+        return LayoutRecord.newBuilder()
+                .setDatabase(database)
+                .setLayout(ByteString.copyFrom(layout.encoded()))
+                .build();
+    }
+
+    /** The move that is under way. */
+    public Optional<MoveRecord> move() {
+        return Optional.of(record.getMove()).filter(_ -> record.hasMove());
+    }
+
+    /** Whether a group has keys of one of these databases, or is about to get some. */
+    public boolean hasDatabase(GroupId group, List<Database> databases) {
+        String name = group.toString();
+        return databases.stream().anyMatch(database -> layoutOf(database).has(name))
+                || move().filter(move -> move.getTarget().equals(name)
+                                || move.getSource().equals(name))
+                        .isPresent();
     }
 
     /** Whether a node goes once the change that is under way is complete. */

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.topology;
 
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Change;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.GroupRecord;
+import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
 import java.util.ArrayList;
@@ -187,6 +189,35 @@ public final class TopologyEdit {
                     + " answer: start the others first");
         }
         return chosen;
+    }
+
+    /** Begins a move, or says something else of the one that is under way. */
+    public void move(MoveRecord move) {
+        next.setMove(move.getSince() == 0 ? move.toBuilder().setSince(version).build() : move);
+    }
+
+    /**
+     * The version that follows one whose move has ended.
+     *
+     * @param layout the one that holds now
+     * @param failure why that is not what the last order has asked for; empty where it is
+     */
+    public static Topology moved(Topology moving, Layout layout, String failure) {
+        MoveRecord move = moving.move().orElseThrow();
+        TopologyRecord.Builder next = moving.record().toBuilder()
+                .setVersion(moving.version() + 1)
+                .clearMove()
+                .clearLayouts();
+        moving.record().getLayoutsList().stream()
+                .filter(kept -> kept.getDatabase() != move.getDatabase())
+                .forEach(next::addLayouts);
+        if (layout.generation() > 0) {
+            next.addLayouts(Topology.recordOf(move.getDatabase(), layout));
+        }
+        if (next.getChange().getDescription().equals(move.getDescription())) {
+            next.getChangeBuilder().setFailure(failure);
+        }
+        return new Topology(next.build());
     }
 
     /** Has a group go on from one replica's log, without the voters that it has; the epoch's number is set here. */

@@ -8,8 +8,12 @@ import io.meridian.proto.EnterAnswer;
 import io.meridian.proto.EnterRequest;
 import io.meridian.proto.ExchangeAnswer;
 import io.meridian.proto.ExchangeRequest;
+import io.meridian.proto.MoveProgress;
+import io.meridian.proto.MoveProgressRequest;
 import io.meridian.proto.ProposeAnswer;
 import io.meridian.proto.ProposeRequest;
+import io.meridian.proto.SwitchAnswer;
+import io.meridian.proto.SwitchRequest;
 import io.meridian.store.transport.PeerAddresses;
 import io.meridian.store.transport.PeerChannels;
 import io.meridian.store.transport.StandingChannels;
@@ -42,6 +46,17 @@ public final class CatalogCalls implements AutoCloseable {
 
     CompletableFuture<Optional<ProposeAnswer>> propose(String node, ProposeRequest request) {
         return call(node, answer -> stub(node, PROPOSAL_MILLIS).propose(request, answer));
+    }
+
+    CompletableFuture<Optional<SwitchAnswer>> switchLayout(String node, SwitchRequest request) {
+        return call(
+                node,
+                answer -> stub(node, ANSWER_MILLIS + request.getHoldMillis()).switchLayout(request, answer));
+    }
+
+    CompletableFuture<Optional<MoveProgress>> tellMove(String node) {
+        return call(
+                node, answer -> stub(node, ANSWER_MILLIS).tellMove(MoveProgressRequest.getDefaultInstance(), answer));
     }
 
     CompletableFuture<Optional<EnterAnswer>> enter(String node, EnterRequest request) {

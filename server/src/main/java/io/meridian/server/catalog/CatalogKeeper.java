@@ -59,6 +59,7 @@ public final class CatalogKeeper implements AutoCloseable {
     private final TopologyFile file;
     private final Store store;
     private final CatalogCalls calls;
+    private final Moves moves;
     private final AtomicReference<Topology> newest;
     // One thread may wait for other nodes, the other for this node's disk and replicas.
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
@@ -95,6 +96,7 @@ public final class CatalogKeeper implements AutoCloseable {
         this.file = new TopologyFile(config.data());
         this.store = store;
         this.calls = calls;
+        this.moves = new Moves(config.node(), this, calls);
         this.newest = new AtomicReference<>(found.topology());
         this.proposed = found.topology();
         this.isFixed = found.isFixed();
@@ -110,6 +112,10 @@ public final class CatalogKeeper implements AutoCloseable {
     /** The newest that this node has heard of. */
     public Topology topology() {
         return newest.get();
+    }
+
+    public Moves moves() {
+        return moves;
     }
 
     /** The version that this node has last proposed for an operator; before that, the one that it began with. */
@@ -204,7 +210,7 @@ public final class CatalogKeeper implements AutoCloseable {
                         "the topology has version {}: {}{}",
                         now.version(),
                         now.record().getChange().getDescription(),
-                        now.record().getChange().getIsUnderWay() ? "" : " is done");
+                        now.record().getChange().getIsUnderWay() ? "" : " has ended");
                 node.follow(now);
                 followedVersion = now.version();
             }

@@ -8,9 +8,13 @@ import io.meridian.proto.EnterAnswer;
 import io.meridian.proto.EnterRequest;
 import io.meridian.proto.ExchangeAnswer;
 import io.meridian.proto.ExchangeRequest;
+import io.meridian.proto.MoveProgress;
+import io.meridian.proto.MoveProgressRequest;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.ProposeAnswer;
 import io.meridian.proto.ProposeRequest;
+import io.meridian.proto.SwitchAnswer;
+import io.meridian.proto.SwitchRequest;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.topology.HostPort;
@@ -85,6 +89,19 @@ public final class CatalogService extends CatalogPeerGrpc.CatalogPeerImplBase {
             }
             return told.build();
         });
+    }
+
+    @Override
+    public void switchLayout(SwitchRequest request, StreamObserver<SwitchAnswer> answer) {
+        beside(answer, () -> {
+            keeper.moves().switchHere(request);
+            return SwitchAnswer.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void tellMove(MoveProgressRequest request, StreamObserver<MoveProgress> answer) {
+        beside(answer, keeper.moves()::progressHere);
     }
 
     /** Adds a node that asks for it; gives the reason where that is not done now. */

@@ -33,7 +33,7 @@ record Changes(CatalogKeeper keeper) {
                     .findFirst()
                     .map(earlier -> earlier.getIsUnderWay()
                             ? Outcome.refused("another change has superseded this one: see 'admin topology'")
-                            : Outcome.done("done: " + description));
+                            : ended(earlier));
         }
 
         /** Whether this change may be in the catalog's log, so that the next leader of that group may still make it. */
@@ -174,11 +174,17 @@ record Changes(CatalogKeeper keeper) {
         return Outcome.underWay("begins to " + next.record().getChange().getDescription());
     }
 
+    private static Outcome ended(Change change) {
+        return change.getFailure().isEmpty()
+                ? Outcome.done("done: " + change.getDescription())
+                : Outcome.refused("could not " + change.getDescription() + ": " + change.getFailure());
+    }
+
     /** How far the topology's last change is. */
     static Outcome progress(Survey survey) {
         Change change = survey.topology().record().getChange();
         if (!change.getIsUnderWay()) {
-            return Outcome.done("done: " + change.getDescription()).with(survey.table(survey.topology()));
+            return ended(change).with(survey.table(survey.topology()));
         }
         List<String> awaited = survey.awaited();
         return Outcome.underWay(awaited.isEmpty() ? "the catalog notes that it is done" : String.join("\n", awaited))

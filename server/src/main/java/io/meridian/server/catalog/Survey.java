@@ -69,6 +69,10 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
     /** What the change that is under way still waits for, a line each; none once it is complete. */
     List<String> awaited() {
         List<String> lines = new ArrayList<>();
+        topology.move()
+                .filter(move -> move.getDescription()
+                        .equals(topology.record().getChange().getDescription()))
+                .ifPresent(move -> lines.add("the leader of group " + move.getTarget() + " sees to the move"));
         for (Group group : topology.groups()) {
             String awaits = leaderOf(group)
                     .flatMap(leader -> of(leader, group))

@@ -62,7 +62,7 @@ public final class TopologyOrders {
                 .with(survey.table(now));
     }
 
-    private static Changes.Wish wish(Order.Request request, String description) {
+    static Changes.Wish wish(Order.Request request, String description) {
         return new Changes.Wish(
                 description, request.optional("run").orElse(""), request.isDryRun(), request.has("supersede"));
     }
@@ -175,8 +175,7 @@ public final class TopologyOrders {
     }
 
     private boolean hasDatabase(Group group) {
-        return config.catalog().databases().stream()
-                .anyMatch(database -> database.placement().group().equals(group.id()));
+        return keeper.topology().hasDatabase(group.id(), config.catalog().databases());
     }
 
     /** The groups that an order names, by the region that they are at home in, or one by its name. */

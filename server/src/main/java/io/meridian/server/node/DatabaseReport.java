@@ -4,8 +4,9 @@ package io.meridian.server.node;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The numbered databases of one client's own database, as this node's replica shows them.
@@ -17,6 +18,15 @@ record DatabaseReport(int id, List<Numbered> numbered, int functions, int librar
     private static final int UNKNOWN = -1;
 
     record Numbered(int number, long size, long expiringSize, long partlyExpiringSize, long memoryBytes) {
+        private Numbered plus(Numbered other) {
+            return new Numbered(
+                    number,
+                    size + other.size,
+                    expiringSize + other.expiringSize,
+                    partlyExpiringSize + other.partlyExpiringSize,
+                    memoryBytes + other.memoryBytes);
+        }
+
         private String line() {
             return "db" + number + ":keys=" + size + ",expires=" + expiringSize + ",avg_ttl=0,subexpiry="
                     + partlyExpiringSize;
@@ -24,20 +34,30 @@ record DatabaseReport(int id, List<Numbered> numbered, int functions, int librar
     }
 
     static DatabaseReport of(Session client) {
-        List<Numbered> all = new ArrayList<>();
+        Map<Integer, Numbered> all = new TreeMap<>();
         int[] loaded = new int[2];
-        int[] id = {UNKNOWN};
+
         client.look(view -> {
-            id[0] = view.database();
             loaded[0] = view.scripts().libraries().functions();
             loaded[1] = view.scripts().libraries().all().size();
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                 KeyspaceView keys = view.numbered(number);
-                all.add(new Numbered(
-                        number, keys.size(), keys.expiringSize(), keys.partlyExpiringSize(), keys.memoryBytes()));
+                all.merge(
+                        number,
+                        new Numbered(
+                                number,
+                                keys.size(),
+                                keys.expiringSize(),
+                                keys.partlyExpiringSize(),
+                                keys.memoryBytes()),
+                        Numbered::plus);
             }
         });
-        return new DatabaseReport(id[0], all, loaded[0], loaded[1]);
+        return new DatabaseReport(
+                client.login().isAuthenticated() ? client.client().databaseId() : UNKNOWN,
+                List.copyOf(all.values()),
+                loaded[0],
+                loaded[1]);
     }
 
     long size() {

@@ -3,6 +3,7 @@ package io.meridian.server.node;
 
 import io.meridian.router.tls.ClientTls;
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
@@ -18,6 +19,7 @@ import io.meridian.server.backup.Backups;
 import io.meridian.server.catalog.CatalogCalls;
 import io.meridian.server.catalog.CatalogKeeper;
 import io.meridian.server.catalog.Entrance;
+import io.meridian.server.catalog.MoveOrders;
 import io.meridian.server.catalog.TopologyOrders;
 import io.meridian.server.config.MemoryLimit;
 import io.meridian.server.config.NodeConfig;
@@ -197,7 +199,8 @@ public final class Node implements AutoCloseable {
                     "the cluster has node " + config.node() + " in region " + region + ", not in " + config.region());
         }
         for (Database database : config.catalog().databases()) {
-            if (topology.findGroup(database.placement().group()).isEmpty()) {
+            if (topology.findGroup(GroupId.parse(topology.layoutOf(database).main()))
+                    .isEmpty()) {
                 throw new StartException(
                         ExitCode.CONFIG,
                         "database '" + database.name() + "' is at home in " + database.home()
@@ -271,6 +274,12 @@ public final class Node implements AutoCloseable {
         started("verifications", verifications);
         serving.replicas().listen(verifications);
         new TopologyOrders(config, serving.catalog()).addTo(orders);
+        new MoveOrders(
+                        config,
+                        serving.catalog(),
+                        serving.store(),
+                        serving.router().layouts())
+                .addTo(orders);
         orders.add("verify", Order.Right.OPERATE, verifications);
         started("backups", Backups.start(config, serving.store(), meters, orders, doctor));
         started("exports", new Exports(serving.store(), serving.router()::credentials).addTo(orders));

@@ -30,6 +30,7 @@ import io.meridian.server.catalog.CatalogKeeper;
 import io.meridian.server.catalog.CatalogService;
 import io.meridian.server.catalog.Entrance;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.server.move.Mover;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.SnapshotCadence;
 import io.meridian.store.Store;
@@ -109,6 +110,7 @@ public final class Serving implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Health health = new Health();
     private final Router router;
+    private final Mover mover;
     private final RespServer resp;
     private final RestServer rest;
 
@@ -206,7 +208,8 @@ public final class Serving implements AutoCloseable {
             NodeHost host = new NodeHost(config, store, limits, counters, this::router, catalog::topology);
             this.router = router(found.topology(), forward, turns, longReads, host, counters);
             every(timer, SAMPLE_MILLIS, "counting what was done", host::sample);
-            every(timer, IDLE_MILLIS, "looking after connections", () -> router.tend());
+            this.mover = opened(new Mover(config.catalog().databases(), store, router, catalog.moves()));
+            every(timer, IDLE_MILLIS, "looking after connections and moves", this::tend);
             // Apart from the other timer, which has deadlines to keep: the disk with the files may hang.
             certificates.ifPresent(own -> every(
                     timer("certificates"),
@@ -221,6 +224,11 @@ public final class Serving implements AutoCloseable {
             close();
             throw failed;
         }
+    }
+
+    private void tend() {
+        router.tend();
+        mover.look();
     }
 
     /** A thread for what is done again and again, until the node stops. */
@@ -348,6 +356,8 @@ public final class Serving implements AutoCloseable {
     void follow(Topology topology) throws StoreException {
         router.topology(topology);
         replicas.follow(topology);
+        router.followReplicas();
+        mover.look();
     }
 
     CatalogKeeper catalog() {

@@ -26,6 +26,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
+import io.meridian.engine.command.Spread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -52,8 +53,10 @@ public final class ClusterCommands {
             CLUSTER.local("CLUSTER|REPLICAS", 3, "5.0.0", ClusterCommands::replicas, TELLS_ADMIN),
             CLUSTER.local("CLUSTER|SLAVES", 3, "3.0.0", ClusterCommands::replicas, TELLS_ADMIN),
             CLUSTER.local("CLUSTER|KEYSLOT", 3, "3.0.0", ClusterCommands::slotOf, STALE, UNORDERED),
-            CLUSTER.read("CLUSTER|COUNTKEYSINSLOT", 3, NONE, "3.0.0", ClusterCommands::countKeys, WALKS_KEYS),
-            CLUSTER.read("CLUSTER|GETKEYSINSLOT", 4, NONE, "3.0.0", ClusterCommands::keysIn, WALKS_KEYS),
+            CLUSTER.read("CLUSTER|COUNTKEYSINSLOT", 3, NONE, "3.0.0", ClusterCommands::countKeys, WALKS_KEYS)
+                    .spread(Spread.ALL_SUM),
+            CLUSTER.read("CLUSTER|GETKEYSINSLOT", 4, NONE, "3.0.0", ClusterCommands::keysIn, WALKS_KEYS)
+                    .spread(Spread.NOWHERE),
             CLUSTER.local("CLUSTER|HELP", 2, "5.0.0", _ -> _ -> help(), LOADING, STALE),
             CONNECTION.local("READONLY", 1, "3.0.0", _ -> new Always(Reply.OK), READ_MODE),
             CONNECTION.local("READWRITE", 1, "3.0.0", _ -> new Always(Reply.OK), READ_MODE),

@@ -23,6 +23,7 @@ import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Execution.Importing;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.ImportProgress;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -40,8 +41,10 @@ public final class ImportCommands {
     private static final Flag[] NOTES = {ADMIN, NOSCRIPT, NO_MULTI, NEEDS_CONNECTION, REMOVES, RUNS_COMMANDS, AUDITED};
 
     public static final List<Command> ALL = List.of(
-            MERIDIAN.write("MERIDIAN|IMPORT-BEGIN", 4, KeySpec.NONE, SINCE, ImportCommands::begin, NOTES),
-            MERIDIAN.write("MERIDIAN|IMPORT", 5, KeySpec.NONE, SINCE, ImportCommands::take, FILLS),
+            MERIDIAN.write("MERIDIAN|IMPORT-BEGIN", 4, KeySpec.NONE, SINCE, ImportCommands::begin, NOTES)
+                    .spread(Spread.NOWHERE),
+            MERIDIAN.write("MERIDIAN|IMPORT", 5, KeySpec.NONE, SINCE, ImportCommands::take, FILLS)
+                    .spread(Spread.NOWHERE),
             MERIDIAN.write("MERIDIAN|IMPORT-END", 3, KeySpec.NONE, SINCE, ImportCommands::end, NOTES));
 
     /** The answer to one who wants to begin with an empty database. */

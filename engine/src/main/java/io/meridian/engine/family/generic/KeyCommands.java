@@ -24,6 +24,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.command.Words;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyEvent;
@@ -35,11 +36,15 @@ import java.util.Optional;
 /** Commands on keys, whatever they hold. */
 public final class KeyCommands {
     public static final List<Command> ALL = List.of(
-            GENERIC.read("EXISTS", -2, keys(1, -1, 1, RO), "1.0.0", KeyCommands::exists, FAST),
-            GENERIC.read("TOUCH", -2, keys(1, -1, 1, RO), "3.2.1", KeyCommands::touch, FAST),
+            GENERIC.read("EXISTS", -2, keys(1, -1, 1, RO), "1.0.0", KeyCommands::exists, FAST)
+                    .spread(Spread.KEYS_SUM),
+            GENERIC.read("TOUCH", -2, keys(1, -1, 1, RO), "3.2.1", KeyCommands::touch, FAST)
+                    .spread(Spread.KEYS_SUM),
             GENERIC.read("TYPE", 2, key(1, RO), "1.0.0", KeyCommands::type, FAST),
-            GENERIC.write("DEL", -2, keys(1, -1, 1, RM, DELETE), "1.0.0", KeyCommands::del),
-            GENERIC.write("UNLINK", -2, keys(1, -1, 1, RM, DELETE), "4.0.0", KeyCommands::del, FAST),
+            GENERIC.write("DEL", -2, keys(1, -1, 1, RM, DELETE), "1.0.0", KeyCommands::del)
+                    .spread(Spread.KEYS_SUM),
+            GENERIC.write("UNLINK", -2, keys(1, -1, 1, RM, DELETE), "4.0.0", KeyCommands::del, FAST)
+                    .spread(Spread.KEYS_SUM),
             GENERIC.write("COPY", -3, and(key(1), key(2, OW, UPDATE)), "6.2.0", KeyCommands::copy, DENYOOM)
                     .tells(KeyEvent.COPY_TO),
             GENERIC.write(

@@ -19,7 +19,9 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.ScanCursor;
 import io.meridian.engine.command.ScanOptions;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.command.Words;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.value.Value;
@@ -31,13 +33,20 @@ import java.util.Optional;
 /** Commands on all keys of a numbered database, or of all of them. */
 public final class KeyspaceCommands {
     public static final List<Command> ALL = List.of(
-            GENERIC.read("RANDOMKEY", 1, NONE, "1.0.0", args -> KeyspaceCommands::randomKey),
-            GENERIC.read("KEYS", 2, NONE, "1.0.0", KeyspaceCommands::keys, DANGEROUS),
-            GENERIC.read("SCAN", -2, NONE, "2.8.0", KeyspaceCommands::scan, WALKS),
-            SERVER.read("DBSIZE", 1, NONE, "1.0.0", args -> keys -> Reply.Int.of(keys.size()), FAST),
-            SERVER.write("FLUSHDB", -1, NONE, "1.0.0", KeyspaceCommands::flushdb, DANGEROUS, REMOVES, AUDITED),
-            SERVER.write("FLUSHALL", -1, NONE, "1.0.0", KeyspaceCommands::flushall, DANGEROUS, REMOVES, AUDITED),
-            SERVER.write("SWAPDB", 3, NONE, "4.0.0", KeyspaceCommands::swapdb, FAST, DANGEROUS, REMOVES, AUDITED));
+            GENERIC.read("RANDOMKEY", 1, NONE, "1.0.0", args -> KeyspaceCommands::randomKey)
+                    .spread(Spread.ALL_ANY),
+            GENERIC.read("KEYS", 2, NONE, "1.0.0", KeyspaceCommands::keys, DANGEROUS)
+                    .spread(Spread.ALL_JOINED),
+            GENERIC.read("SCAN", -2, NONE, "2.8.0", KeyspaceCommands::scan, WALKS)
+                    .spread(Spread.IN_TURN),
+            SERVER.read("DBSIZE", 1, NONE, "1.0.0", args -> keys -> Reply.Int.of(keys.size()), FAST)
+                    .spread(Spread.ALL_SUM),
+            SERVER.write("FLUSHDB", -1, NONE, "1.0.0", KeyspaceCommands::flushdb, DANGEROUS, REMOVES, AUDITED)
+                    .spread(Spread.ALL_ALIKE),
+            SERVER.write("FLUSHALL", -1, NONE, "1.0.0", KeyspaceCommands::flushall, DANGEROUS, REMOVES, AUDITED)
+                    .spread(Spread.ALL_ALIKE),
+            SERVER.write("SWAPDB", 3, NONE, "4.0.0", KeyspaceCommands::swapdb, FAST, DANGEROUS, REMOVES, AUDITED)
+                    .spread(Spread.ALL_ALIKE));
 
     /**
      * SCAN looks at fewer keys than it is asked to where their names are longer than this together: no client could go
@@ -72,10 +81,13 @@ public final class KeyspaceCommands {
     }
 
     private static Query scan(Args args) {
-        long cursor = ScanOptions.cursor(args.bytesAt(1));
+        long given = ScanOptions.cursor(args.bytesAt(1));
         ScanOptions options = ScanOptions.parse(new Words(args, 2), ScanOptions.Of.KEYS);
         int count = (int) (options.withTypes() ? Math.min(options.count(), Reply.ITEMS_MAX / 2) : options.count());
         return keys -> {
+            // Where the database has several groups, the client's node keeps track of their generation.
+            long generation = keys.partial() == null ? keys.generation() : 0;
+            long cursor = ScanCursor.of(given, generation).position();
             List<Reply> found = new ArrayList<>();
             long[] bytes = {0};
             long most = count;
@@ -92,7 +104,7 @@ public final class KeyspaceCommands {
                     return true;
                 });
                 if (bytes[0] <= SCANNED_BYTES_MAX || most == 1) {
-                    return ScanOptions.reply(next, found);
+                    return ScanOptions.reply(new ScanCursor(0, next).number(generation), found);
                 }
                 most = Math.max(1, Math.min(most, keys.size()) / 2);
                 found.clear();

@@ -198,6 +198,12 @@ public final class HashValue extends FieldStore implements Value, Fields {
     }
 
     @Override
+    public void shiftTimes(long millis) {
+        List<Bytes> ending = firstToEnd(endingParts()).stream().map(Bytes::copy).toList();
+        ending.forEach(field -> setEnd(field, Math.max(1, endOf(field) + millis)));
+    }
+
+    @Override
     public int removeEnded(long nowMillis, int limit) {
         if (ends == null) {
             return 0;

@@ -33,6 +33,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Help;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.command.Words;
 import io.meridian.engine.keyspace.FunctionLibraries;
 import io.meridian.engine.keyspace.FunctionLibraries.Function;
@@ -77,13 +78,34 @@ public final class FunctionCommands {
                         args -> callRo(args, table),
                         ScriptCommands.READS),
                 SCRIPTING.container("FUNCTION", "7.0.0"),
-                SCRIPTING.write("FUNCTION|LOAD", -3, NONE, "7.0.0", FunctionCommands::load, DENYOOM, NOSCRIPT, AUDITED),
-                SCRIPTING.write(
-                        "FUNCTION|DELETE", 3, NONE, "7.0.0", FunctionCommands::delete, NOSCRIPT, REMOVES, AUDITED),
-                SCRIPTING.write(
-                        "FUNCTION|FLUSH", -2, NONE, "7.0.0", FunctionCommands::flush, NOSCRIPT, REMOVES, AUDITED),
-                SCRIPTING.write(
-                        "FUNCTION|RESTORE", -3, NONE, "7.0.0", FunctionCommands::restore, DENYOOM, NOSCRIPT, AUDITED),
+                SCRIPTING
+                        .write("FUNCTION|LOAD", -3, NONE, "7.0.0", FunctionCommands::load, DENYOOM, NOSCRIPT, AUDITED)
+                        .spread(Spread.ALL_ALIKE),
+                SCRIPTING
+                        .write(
+                                "FUNCTION|DELETE",
+                                3,
+                                NONE,
+                                "7.0.0",
+                                FunctionCommands::delete,
+                                NOSCRIPT,
+                                REMOVES,
+                                AUDITED)
+                        .spread(Spread.ALL_ALIKE),
+                SCRIPTING
+                        .write("FUNCTION|FLUSH", -2, NONE, "7.0.0", FunctionCommands::flush, NOSCRIPT, REMOVES, AUDITED)
+                        .spread(Spread.ALL_ALIKE),
+                SCRIPTING
+                        .write(
+                                "FUNCTION|RESTORE",
+                                -3,
+                                NONE,
+                                "7.0.0",
+                                FunctionCommands::restore,
+                                DENYOOM,
+                                NOSCRIPT,
+                                AUDITED)
+                        .spread(Spread.ALL_ALIKE),
                 SCRIPTING.read("FUNCTION|DUMP", 2, NONE, "7.0.0", _ -> FunctionCommands::dump, NOSCRIPT, UNSTATED_KIND),
                 SCRIPTING.read("FUNCTION|LIST", -2, NONE, "7.0.0", FunctionCommands::list, NOSCRIPT, UNSTATED_KIND),
                 SCRIPTING.read(

@@ -33,6 +33,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
+import io.meridian.engine.command.Spread;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -77,18 +78,24 @@ public final class ScriptCommands {
                 SCRIPTING.read(
                         "EVALSHA_RO", -3, counted(2, RO, ACCESS), "7.0.0", args -> evalshaRo(args, table), READS),
                 SCRIPTING.container("SCRIPT", "2.6.0"),
-                SCRIPTING.write("SCRIPT|LOAD", 3, NONE, "2.6.0", ScriptCommands::load, NOSCRIPT, STALE, UNSTATED_KIND),
-                SCRIPTING.write(
-                        "SCRIPT|FLUSH",
-                        -2,
-                        NONE,
-                        "2.6.0",
-                        ScriptCommands::flush,
-                        NOSCRIPT,
-                        UNSTATED_KIND,
-                        REMOVES,
-                        AUDITED),
-                SCRIPTING.read("SCRIPT|EXISTS", -3, NONE, "2.6.0", ScriptCommands::exists, NOSCRIPT, UNSTATED_KIND),
+                SCRIPTING
+                        .write("SCRIPT|LOAD", 3, NONE, "2.6.0", ScriptCommands::load, NOSCRIPT, STALE, UNSTATED_KIND)
+                        .spread(Spread.ALL_ALIKE),
+                SCRIPTING
+                        .write(
+                                "SCRIPT|FLUSH",
+                                -2,
+                                NONE,
+                                "2.6.0",
+                                ScriptCommands::flush,
+                                NOSCRIPT,
+                                UNSTATED_KIND,
+                                REMOVES,
+                                AUDITED)
+                        .spread(Spread.ALL_ALIKE),
+                SCRIPTING
+                        .read("SCRIPT|EXISTS", -3, NONE, "2.6.0", ScriptCommands::exists, NOSCRIPT, UNSTATED_KIND)
+                        .spread(Spread.ALL_AND),
                 SCRIPTING.local("SCRIPT|KILL", 2, "2.6.0", _ -> _ -> NOT_BUSY, NOSCRIPT, ALLOW_BUSY),
                 SCRIPTING.local("SCRIPT|HELP", 2, "5.0.0", _ -> _ -> help(), LOADING, STALE));
     }

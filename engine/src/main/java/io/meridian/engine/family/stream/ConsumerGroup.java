@@ -266,6 +266,18 @@ final class ConsumerGroup {
         return true;
     }
 
+    /** See {@link io.meridian.engine.value.Value#shiftTimes}. */
+    void shiftTimes(long millis) {
+        for (Consumer consumer : consumers.values()) {
+            consumer.seenMillis += millis;
+            consumer.activeMillis += consumer.activeMillis == Consumer.NEVER ? 0 : millis;
+            consumer.pending.copy().visit(0, true, entry -> {
+                give(Pending.id(entry), consumer, Pending.millis(entry) + millis, Pending.times(entry));
+                return true;
+            });
+        }
+    }
+
     ConsumerGroup copy() {
         ConsumerGroup copy = new ConsumerGroup(lastId, read, pending.copy(), byTime.copy());
         copy.nameBytes = nameBytes;

@@ -401,6 +401,11 @@ public final class StreamValue implements Value {
     }
 
     @Override
+    public void shiftTimes(long millis) {
+        groups.values().forEach(group -> group.shiftTimes(millis));
+    }
+
+    @Override
     public StreamValue frozen() {
         StreamValue copy = new StreamValue();
         copy.blocks = Arrays.copyOfRange(blocks, from, Math.max(to, from + 1));

@@ -30,6 +30,7 @@ import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.ExpiryOption;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Spread;
 import io.meridian.engine.command.Words;
 import io.meridian.engine.keyspace.KeyEvent;
 import io.meridian.engine.keyspace.Keyspace;
@@ -48,7 +49,8 @@ public final class StringCommands {
 
     public static final List<Command> ALL = List.of(
             STRING.read("GET", 2, key(1), "1.0.0", StringCommands::get, FAST),
-            STRING.read("MGET", -2, keys(1, -1, 1), "1.0.0", StringCommands::mget, FAST),
+            STRING.read("MGET", -2, keys(1, -1, 1), "1.0.0", StringCommands::mget, FAST)
+                    .spread(Spread.KEYS_IN_ORDER),
             STRING.read("STRLEN", 2, key(1, RO), "2.2.0", StringCommands::strlen, FAST),
             STRING.read("GETRANGE", 4, key(1), "2.4.0", StringCommands::getrange),
             STRING.read("SUBSTR", 4, key(1), "1.0.0", StringCommands::getrange),

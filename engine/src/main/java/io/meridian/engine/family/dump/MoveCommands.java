@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.family.dump;
+
+import static io.meridian.engine.command.Family.MERIDIAN;
+import static io.meridian.engine.command.Flag.ADMIN;
+import static io.meridian.engine.command.Flag.FROM_NODES;
+import static io.meridian.engine.command.Flag.NOSCRIPT;
+import static io.meridian.engine.command.Flag.NO_MULTI;
+import static io.meridian.engine.command.Flag.REMOVES;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Numbers;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Command.Mutation;
+import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.MoveSteps;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.engine.value.ValueTypes;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The commands by which nodes move keys of a database from one group to another (ADR 0059); clients do not have them.
+ * Each answers the group's {@link Residence}, encoded.
+ */
+public final class MoveCommands {
+    private static final String SINCE = "0.1.0";
+
+    /** A step without keys; {@link MoveSteps} tells what each does. */
+    public enum Step {
+        ADOPT,
+        SWEEP,
+        STAY,
+        LEAVE,
+        EXPECT,
+        OPEN
+    }
+
+    private MoveCommands() {}
+
+    /**
+     * The rows of the table. None is refused for want of memory: the last keys of a move must arrive. Steps count as
+     * removals, so that a move can be taken back when a disk is full.
+     */
+    public static List<Command> of(ValueTypes types) {
+        return List.of(
+                MERIDIAN.write(
+                        "MERIDIAN|MOVE",
+                        6,
+                        KeySpec.NONE,
+                        SINCE,
+                        MoveCommands::step,
+                        FROM_NODES,
+                        ADMIN,
+                        NOSCRIPT,
+                        NO_MULTI,
+                        REMOVES),
+                MERIDIAN.write(
+                        "MERIDIAN|MOVE-PIECE",
+                        5,
+                        KeySpec.NONE,
+                        SINCE,
+                        args -> piece(args, types),
+                        FROM_NODES,
+                        ADMIN,
+                        NOSCRIPT,
+                        NO_MULTI));
+    }
+
+    /** The line of a step for a group; each step looks at those of the arguments that it has in {@link MoveSteps}. */
+    public static Args line(Step step, String group, long revision, Layout layout) {
+        return Args.of(List.of(
+                Bytes.of("MERIDIAN"),
+                Bytes.of("MOVE"),
+                Bytes.of(step.name()),
+                Bytes.of(group),
+                Numbers.format(revision),
+                Bytes.of(layout.encoded())));
+    }
+
+    /** The line for {@link MoveSteps#take}; it has a copy of the piece. */
+    public static Args line(long revision, Bytes piece, boolean isLast) {
+        return Args.of(List.of(
+                Bytes.of("MERIDIAN"),
+                Bytes.of("MOVE-PIECE"),
+                Numbers.format(revision),
+                Bytes.of(isLast ? "LAST" : "MORE"),
+                piece));
+    }
+
+    private static Mutation step(Args args) {
+        Step step = Arrays.stream(Step.values())
+                .filter(one -> args.isWord(2, one.name()))
+                .findFirst()
+                .orElseThrow(Errors::syntax);
+        String group = args.textAt(3);
+        long revision = args.longAt(4);
+        Layout layout;
+        try {
+            layout = Layout.decoded(args.bytesAt(5));
+        } catch (CorruptBytesException _) {
+            throw Errors.syntax();
+        }
+        return (keys, _) -> {
+            MoveSteps steps = keys.moveSteps();
+            return reply(
+                    switch (step) {
+                        case ADOPT -> steps.adopt(group, layout);
+                        case SWEEP -> steps.sweep();
+                        case STAY -> steps.stay(revision);
+                        case LEAVE -> steps.leave(revision, layout);
+                        case EXPECT -> steps.expect(revision);
+                        case OPEN -> steps.open(revision, layout);
+                    });
+        };
+    }
+
+    private static Mutation piece(Args args, ValueTypes types) {
+        long revision = args.longAt(2);
+        boolean isLast = args.isWord(3, "LAST");
+        Bytes piece = args.bytesAt(4);
+        return (keys, _) -> reply(keys.moveSteps().take(revision, piece, isLast, types));
+    }
+
+    private static Reply reply(Residence now) {
+        return new Reply.Bulk(now.encoded());
+    }
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
+import io.meridian.engine.keyspace.Residence.Stage;
+import io.meridian.engine.value.ValueTypes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The steps by which a group takes keys of a database over, or gives them away (ADR 0059). Each answers the residence
+ * that it leaves, or is refused and changes nothing. No client hears of keys that come or go in this way.
+ *
+ * <p>For one mutation, under the group's exclusive lock.
+ */
+public final class MoveSteps {
+    /** The answer to a step of a mover that another one, or a client's FLUSHDB, has overtaken. */
+    public static final Reply.Failure OVERTAKEN = new Reply.Failure("ERR the move is not where its mover left it");
+
+    /** How many keys one step of a sweep looks at: a millisecond or two. */
+    private static final int SWEPT_KEYS = 4_096;
+
+    private final GroupKeys keys;
+    private final Residences residences;
+    private final int database;
+    private final long nowMillis;
+    private final long version;
+
+    MoveSteps(GroupKeys keys, int database, long nowMillis, long version) {
+        this.keys = keys;
+        this.residences = keys.beside().residences();
+        this.database = database;
+        this.nowMillis = nowMillis;
+        this.version = version;
+    }
+
+    /**
+     * Goes by a layout that holds, unless the group has a later one or has left for one. What was arriving is given up,
+     * and what the layout gives to others is to be swept. Refused where the layout gives the group keys that it lacks.
+     */
+    public Residence adopt(String group, Layout holding) {
+        Residence now = residences.all().get(database);
+        if (now == null) {
+            return begin(group, holding);
+        }
+        if (now.next().generation() > holding.generation()) {
+            return now;
+        }
+        if (holding.givesMore(group, now.next())) {
+            throw new CommandException("ERR group " + group + " is to have keys that never arrived there");
+        }
+        boolean isClean = now.stage() == Stage.SETTLED && !now.next().givesMore(group, holding);
+        return put(now.at(isClean ? Stage.SETTLED : Stage.SWEEPING, holding, holding));
+    }
+
+    /** The first step of a group: until now it has served whatever it was asked for. */
+    private Residence begin(String group, Layout holding) {
+        boolean hasKeys = keys.memoryBytes(database) > 0;
+        if (hasKeys && holding.generation() == 0 && !holding.has(group)) {
+            throw new CommandException("ERR group " + group
+                    + " has keys of the database, which is configured for group " + holding.main());
+        }
+        return put(new Residence(
+                group, holding, holding, holding.generation() == 0 ? Stage.SETTLED : Stage.SWEEPING, 1, 0));
+    }
+
+    /** Removes some more of the keys that the group does not serve, if that is its stage. */
+    public Residence sweep() {
+        Residence now = residence();
+        if (now.stage() != Stage.SWEEPING) {
+            return now;
+        }
+        int number = (int) (now.sweptTo() >>> Integer.SIZE);
+        long tag = Integer.toUnsignedLong((int) now.sweptTo());
+        while (number < GroupKeys.NUMBERS
+                && (!now.servesAny() || keys.at(database, number).table.size() == 0)) {
+            keys.drop(database, number++);
+            tag = 0;
+        }
+        if (number == GroupKeys.NUMBERS) {
+            keys.beside().forget(database, !now.isMain(), !now.servesAny());
+            return put(now.swept(Stage.SETTLED, 0));
+        }
+        NumberedKeys held = keys.at(database, number);
+        List<Bytes> strangers = new ArrayList<>();
+        long next = held.visitFrom(tag, SWEPT_KEYS, slot -> {
+            if (!now.serves(Slot.key(slot))) {
+                strangers.add(Slot.key(slot));
+            }
+            return 1;
+        });
+        strangers.forEach(held::remove);
+        // Behind the last tag comes the first of the next numbered database.
+        return put(now.swept(Stage.SWEEPING, ((long) number << Integer.SIZE) + next));
+    }
+
+    /** Serves again what it has left, if anything, and lets no earlier mover have it leave. */
+    public Residence stay(long revision) {
+        Residence now = at(revision);
+        return put(now.at(now.stage() == Stage.LEFT ? Stage.SETTLED : now.stage()));
+    }
+
+    /** Refuses from now on the keys that the next layout gives to another group. */
+    public Residence leave(long revision, Layout next) {
+        Residence now = at(revision, Stage.SETTLED);
+        if (keys.beside().importProgress(database).isUnderWay(nowMillis)) {
+            throw new CommandException("ERR an import into the database is under way");
+        }
+        return put(now.at(Stage.LEFT, now.layout(), next));
+    }
+
+    /** Begins to take keys, which it does not serve yet. */
+    public Residence expect(long revision) {
+        return put(at(revision, Stage.SETTLED).at(Stage.ARRIVING));
+    }
+
+    /** Takes the next piece of a batch that a {@link Departure} has written; with the last one, what the batch has. */
+    public Residence take(long revision, Bytes piece, boolean isLast, ValueTypes types) {
+        Residence now = at(revision, Stage.ARRIVING);
+        if (isLast) {
+            List<Bytes> batch = residences.takePieces(database);
+            batch.add(piece);
+            MovedBatch.apply(batch, keys, database, version, types);
+        } else {
+            residences.addPiece(database, piece);
+        }
+        return put(now.at(Stage.ARRIVING));
+    }
+
+    /** Serves the keys that have arrived. */
+    public Residence open(long revision, Layout next) {
+        Residence now = at(revision, Stage.ARRIVING);
+        keys.effects().usersChanged(database);
+        return put(now.at(Stage.SETTLED, next, next));
+    }
+
+    private Residence residence() {
+        Residence now = residences.all().get(database);
+        if (now == null) {
+            throw new CommandException(OVERTAKEN);
+        }
+        return now;
+    }
+
+    private Residence at(long revision) {
+        if (residence().revision() != revision) {
+            throw new CommandException(OVERTAKEN);
+        }
+        return residence();
+    }
+
+    private Residence at(long revision, Stage stage) {
+        if (residence().stage() != stage) {
+            throw new CommandException(OVERTAKEN);
+        }
+        return at(revision);
+    }
+
+    private Residence put(Residence now) {
+        residences.put(database, now);
+        return now;
+    }
+}

@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Departure;
+import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.MoveSteps;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.engine.testing.Bundles;
+import io.meridian.engine.testing.CommandLine;
+import io.meridian.engine.testing.differential.Draw;
+import io.meridian.engine.testing.differential.Families;
+import io.meridian.engine.value.ValueTypes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keys go from one group to another by the steps that a mover takes, while clients change them. */
+class MoveTest {
+    private static final Layout FIRST = Layout.first("us/0");
+    private static final Layout MOVED = FIRST.moved(Bytes.EMPTY, "eu/0");
+    private static final Layout PLACED = FIRST.moved(Bytes.of("eu:"), "eu/0");
+
+    private final Group us = new Group("us/0", 1);
+    private final Group eu = new Group("eu/0", 2);
+    private long millis = 1_000_000;
+
+    /** A group with one replica, which starts anew from its snapshot when it is told to. */
+    private final class Group {
+        final String name;
+        final Entries entries = new Entries();
+        GroupState state;
+        long revision;
+        long aheadMillis;
+
+        Group(String name, long seed) {
+            this.name = name;
+            this.state = GroupState.begun(AllCommands.TABLE, seed, seed);
+        }
+
+        Reply apply(Bundle bundle) {
+            return Entries.apply(state, entries.calendar(millis + aheadMillis, aheadMillis, bundle), null, bundle)
+                    .getFirst();
+        }
+
+        Reply write(Args line) {
+            Bundle bundle = entries.bundle();
+            Bundles.write(bundle, 0, 0, line);
+            return apply(bundle);
+        }
+
+        Reply run(String line) {
+            Args args = Args.of(CommandLine.split(line));
+            return AllCommands.TABLE.require(args) instanceof Command.Read read
+                    ? read.parser().parse(args).answer(state.view(0, 0, millis + aheadMillis, 0))
+                    : write(args);
+        }
+
+        Reply tryStep(Step step, Layout layout) {
+            return write(MoveCommands.line(step, name, revision, layout));
+        }
+
+        Residence step(Step step, Layout layout) {
+            return taken(tryStep(step, layout));
+        }
+
+        Residence taken(Reply reply) {
+            assertThat(reply).isInstanceOf(Reply.Bulk.class);
+            Residence now = Residence.decoded(((Reply.Bulk) reply).bytes());
+            revision = now.revision();
+            return now;
+        }
+
+        void tidy(Layout holding) {
+            Residence now = step(Step.ADOPT, holding);
+            while (now.stage() != Residence.Stage.SETTLED) {
+                now = step(Step.SWEEP, holding);
+                restart();
+            }
+        }
+
+        void restart() {
+            try {
+                GroupState loaded = SnapshotTest.load(SnapshotTest.save(state));
+                assertThat(loaded.digest()).isEqualTo(state.digest());
+                assertThat(loaded.memoryBytes()).isEqualTo(state.memoryBytes());
+                state = loaded;
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+
+        /** All keys that it serves, each with its end and its value as a snapshot has it. */
+        Map<String, Bytes> keys() {
+            Map<String, Bytes> all = new TreeMap<>();
+            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+                KeyspaceView view = state.view(0, number, millis, 0);
+                view.forEach((key, value) -> {
+                    ByteWriter out = new ByteWriter(64);
+                    out.i64(view.expiryOf(key).orElseThrow());
+                    ValueTypes.write(out, value);
+                    all.put(view.number() + " " + HexFormat.of().formatHex(key.toArray()), out.toBytes());
+                    return true;
+                });
+            }
+            return all;
+        }
+    }
+
+    private Departure begin(Layout to) {
+        us.tidy(FIRST);
+        eu.tidy(FIRST);
+        us.step(Step.STAY, FIRST);
+        eu.step(Step.EXPECT, FIRST);
+        return us.state.beginDeparture(0, FIRST, to, eu.name);
+    }
+
+    private void send(Departure.Batch batch) {
+        ByteWriter out = ByteWriter.inPieces(20_000, full -> {
+            eu.taken(eu.write(MoveCommands.line(eu.revision, full.toBytes(), false)));
+            full.clear();
+            eu.restart();
+        });
+        batch.writeTo(out);
+        eu.taken(eu.write(MoveCommands.line(eu.revision, out.toBytes(), true)));
+    }
+
+    private void copy(Departure departure) {
+        while (!departure.isWalked()) {
+            send(departure.takeNext());
+        }
+        while (departure.changedCount() > 0) {
+            send(departure.takeChanged());
+        }
+        send(departure.takeBeside(us.state.epochMillis()));
+    }
+
+    private void end(Departure departure, Layout to) {
+        us.step(Step.LEAVE, to);
+        copy(departure);
+        eu.step(Step.OPEN, to);
+        departure.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void whateverIsWrittenMeanwhileArrives(long seed) {
+        Draw draw = new Draw(seed);
+        for (int i = 0; i < 3_000; i++) {
+            us.run("SET filler:" + i + " " + "x".repeat(100));
+        }
+        scribble(draw, 1_000);
+        Departure departure = begin(MOVED);
+        for (int i = 0; i < 60; i++) {
+            send(departure.isWalked() ? departure.takeChanged() : departure.takeNext());
+            scribble(draw, 40);
+            us.run(draw.oneOf("DEL filler:", "INCR new:", "PERSIST filler:") + draw.below(3_000));
+            Entries.apply(us.state, us.entries.expire(millis, 10));
+            Entries.apply(eu.state, eu.entries.expire(millis, 10));
+        }
+        assertThat(departure.failure()).isEmpty();
+        Map<String, Bytes> before = us.keys();
+
+        end(departure, MOVED);
+        us.tidy(MOVED);
+
+        assertThat(eu.keys()).hasSizeGreaterThan(2_000).isEqualTo(before);
+        assertThat(us.state.memoryBytes()).isZero();
+    }
+
+    private void scribble(Draw draw, int commands) {
+        for (int i = 0; i < commands; i++) {
+            millis++;
+            Args line = Args.of(
+                    draw.oneOf(draw.chance(0.2) ? Families.NEWER : Families.ALL).next(draw));
+            if (ConvergenceTest.isWrite(line)
+                    && !AllCommands.TABLE.require(line).spec().spread().isOfAll()) {
+                us.write(line);
+            }
+        }
+    }
+
+    @Test
+    void nobodyServesKeysBetweenTheTwoGroups() {
+        us.run("SET a 1");
+        Departure departure = begin(MOVED);
+        copy(departure);
+        assertRefusesAll(eu);
+
+        us.step(Step.LEAVE, MOVED);
+
+        assertRefusesAll(us);
+        eu.step(Step.OPEN, MOVED);
+        assertThat(eu.run("INCR a")).isEqualTo(Reply.Int.of(2));
+        us.tidy(MOVED);
+        assertRefusesAll(us);
+    }
+
+    private static void assertRefusesAll(Group group) {
+        for (String line : List.of(
+                "GET a",
+                "SET a 2",
+                "DBSIZE",
+                "SCAN 0",
+                "FLUSHALL",
+                "PUBLISH c m",
+                "EVAL 'return 1' 0",
+                "MERIDIAN USERS",
+                "FUNCTION LIST")) {
+            assertThat(group.run(line)).as(line).isEqualTo(Errors.MOVED);
+        }
+        assertThat(group.apply(group.entries.transaction("SET a 2"))).isEqualTo(Errors.MOVED);
+    }
+
+    @Test
+    void aMoverThatWasReplacedTakesNoStep() {
+        us.run("SET a 1");
+        copy(begin(MOVED));
+        long ofUs = us.revision;
+        long ofEu = eu.revision;
+
+        us.step(Step.ADOPT, FIRST);
+        eu.step(Step.ADOPT, FIRST);
+
+        assertThat(us.write(MoveCommands.line(Step.LEAVE, us.name, ofUs, MOVED)))
+                .isEqualTo(MoveSteps.OVERTAKEN);
+        assertThat(eu.write(MoveCommands.line(Step.OPEN, eu.name, ofEu, MOVED))).isEqualTo(MoveSteps.OVERTAKEN);
+        assertThat(us.run("GET a")).isEqualTo(Reply.Bulk.of("1"));
+    }
+
+    @Test
+    void aGroupThatHasLeftServesAgainWhereTheOtherNeverOpened() {
+        us.run("SET a 1");
+        copy(begin(MOVED));
+        us.step(Step.LEAVE, MOVED);
+        us.restart();
+
+        assertThat(us.step(Step.ADOPT, FIRST).stage()).isEqualTo(Residence.Stage.LEFT);
+        eu.tidy(FIRST);
+        us.step(Step.STAY, FIRST);
+
+        assertThat(us.run("INCR a")).isEqualTo(Reply.Int.of(2));
+        assertThat(eu.state.memoryBytes()).isZero();
+        assertThat(eu.tryStep(Step.ADOPT, MOVED)).asString().contains("never arrived");
+    }
+
+    @Test
+    void aRestoredGroupHasWhatItHadBeforeTheMove() {
+        us.run("SET a 1");
+        copy(begin(MOVED));
+        us.step(Step.LEAVE, MOVED);
+
+        us.state.beginAnew();
+        eu.state.beginAnew();
+
+        assertThat(us.run("GET a")).isEqualTo(Reply.Bulk.of("1"));
+        assertThat(eu.tryStep(Step.OPEN, MOVED)).isEqualTo(MoveSteps.OVERTAKEN);
+    }
+
+    @Test
+    void aGroupThatIsConfiguredOtherwiseKeepsItsKeys() {
+        eu.run("SET a 1");
+
+        assertThat(eu.tryStep(Step.ADOPT, FIRST)).asString().contains("configured for group us/0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void timesAreKeptWhereOneGroupIsAheadOfTheCalendar(long aheadMillis) {
+        (aheadMillis > 0 ? eu : us).aheadMillis = Math.abs(aheadMillis);
+        List.of(
+                        "SET a 1 PX 5000",
+                        "HSET h f 1 g 2 k 3",
+                        "HPEXPIRE h 7000 FIELDS 2 f g",
+                        "XADD s 1-1 f v",
+                        "XGROUP CREATE s g 0",
+                        "XREADGROUP GROUP g c STREAMS s >")
+                .forEach(us::run);
+        millis += 1_000;
+        List<String> reads = List.of(
+                "PTTL a", "PEXPIRETIME a", "HPTTL h FIELDS 3 f g k", "XPENDING s g - + 9", "XINFO CONSUMERS s g");
+        List<Reply> before = reads.stream().map(us::run).toList();
+
+        end(begin(MOVED), MOVED);
+
+        assertThat(reads.stream().map(eu::run)).isEqualTo(before);
+        assertThat(before.getFirst()).isEqualTo(Reply.Int.of(4_000));
+    }
+
+    @Test
+    void aClientThatEmptiesTheDatabaseHasTheCopyBeginAnew() {
+        us.run("SET a 1");
+        Departure departure = begin(MOVED);
+        copy(departure);
+
+        us.run("FLUSHALL");
+
+        assertThat(departure.failure()).isPresent();
+    }
+
+    @Test
+    void eachGroupServesItsOwnKeysOfAPlacedPrefix() {
+        for (int i = 0; i < 5_000; i++) {
+            us.run("MSET eu:" + i + " 1 us:" + i + " 1");
+        }
+        Reply digest = us.run("SCRIPT LOAD 'return redis.call(\"GET\", ARGV[1])'");
+        String get = "EVALSHA " + ((Reply.Bulk) digest).bytes() + " 0 ";
+
+        end(begin(PLACED), PLACED);
+
+        assertThat(us.keys()).hasSize(5_000);
+        assertThat(eu.keys())
+                .hasSize(5_000)
+                .doesNotContainKeys(us.keys().keySet().toArray(String[]::new));
+        assertThat(eu.run(get + "eu:1")).isEqualTo(Reply.Bulk.of("1"));
+        assertThat(us.run(get + "eu:1")).asString().contains("CROSSREGION");
+        for (String line : List.of("GET eu:1", "MSET us:1 2 eu:1 2", "FLUSHALL", "KEYS *", "SORT l GET eu:* STORE m")) {
+            assertThat(us.run(line)).as(line).isEqualTo(Errors.MOVED);
+        }
+        assertThat(us.apply(us.entries.transaction("SET us:1 2", "SET eu:1 2"))).isEqualTo(Errors.MOVED);
+        assertThat(us.run("GET us:1")).isEqualTo(Reply.Bulk.of("1"));
+        us.tidy(PLACED);
+        assertThat(us.state.size()).isEqualTo(5_000);
+    }
+
+    @Test
+    void theLongestPrefixDecidesAndOneThatChangesNothingIsForgotten() {
+        Layout nested = PLACED.moved(Bytes.of("eu:uk:"), "us/0");
+
+        assertThat(Stream.of("eu:fr", "eu:uk:1", "eu").map(key -> nested.groupOf(Bytes.of(key))))
+                .containsExactly("eu/0", "us/0", "us/0");
+        assertThat(nested.moved(Bytes.of("eu:uk:"), "eu/0").placesLike(PLACED)).isTrue();
+        assertThat(nested.givesMore("us/0", PLACED)).isTrue();
+        assertThat(nested.givesMore("eu/0", PLACED)).isFalse();
+        assertThat(Layout.decoded(Bytes.of(nested.encoded()))).isEqualTo(nested);
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.keyspace.Layout;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Has groups apply commands of this node's own, one after the other, each at most once. For one thread, which waits. */
+public final class Errands {
+    /** For so long one node's answer is waited for, before the leader is looked up again. */
+    private static final long ANSWER_MILLIS = 2_000;
+
+    private static final long RETRY_MILLIS = 50;
+
+    private final Router router;
+    private final long origin;
+    private long sequence;
+    private int attempt;
+
+    /** A command's reply, and the entry that shows it. */
+    public record Done(Reply reply, Layout.Fence entry) {}
+
+    Errands(Router router, long origin) {
+        this.router = router;
+        this.origin = origin;
+    }
+
+    /**
+     * Has a group's leader apply a write, whichever node that is.
+     *
+     * @throws TimeoutException with the last reason that a node gave, when a request may take no longer; the write may
+     *     have been applied, or may be later
+     */
+    public Done run(String group, int database, Args line) throws InterruptedException, TimeoutException {
+        GroupRoute route =
+                router.findRoute(group).orElseThrow(() -> new TimeoutException("this node has no replica of " + group));
+        long endNanos = router.nanos() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
+        sequence++;
+        while (true) {
+            Answer answer = new Answer(route);
+            if (answer.node().isEmpty()) {
+                answer.failed(Bundle.Outcome.NOT_APPLIED, "it has no leader");
+            } else {
+                Bundle bundle = new Bundle(origin, sequence);
+                bundle.attempt(++attempt);
+                bundle.ackedBelow(sequence);
+                bundle.write(database, 0, router.commands().require(line).spec(), line);
+                router.submit(route, answer.node(), bundle, answer);
+            }
+            Done done = answer.ended.await(ANSWER_MILLIS, TimeUnit.MILLISECONDS) ? answer.done : null;
+            if (done != null) {
+                return done;
+            }
+            if (router.nanos() - endNanos >= 0) {
+                throw new TimeoutException("group " + group + " takes no command: " + answer.reason);
+            }
+            Thread.sleep(RETRY_MILLIS); // a leader that is busy, or is being elected, does not say when that is over
+        }
+    }
+
+    /** Waits until some nodes have applied an entry; gives up on one that cannot be asked, or takes longer than a request may. */
+    public void awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
+        List<String> others =
+                nodes.stream().filter(node -> !node.equals(router.self())).toList();
+        CountDownLatch left = new CountDownLatch(others.size());
+        others.forEach(node -> router.peers()
+                .whenApplied(
+                        node, entry.group(), entry.incarnation(), entry.index(), left::countDown, left::countDown));
+        var _ = left.await(router.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static final class Answer extends LeaderQuestion implements Peers.ForwardCompletion {
+        private final GroupRoute route;
+        final CountDownLatch ended = new CountDownLatch(1);
+        volatile @Nullable Done done;
+        volatile String reason = "its leader does not answer";
+
+        Answer(GroupRoute route) {
+            super(route.leader().orElse(""));
+            this.route = route;
+        }
+
+        @Override
+        public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
+            done = new Done(replies[0], new Layout.Fence(route.name(), incarnation, index));
+            ended.countDown();
+        }
+
+        @Override
+        public void failed(Bundle.Outcome outcome, String given) {
+            reason = given;
+            // A node whose disk is full leads all the same.
+            if (outcome != Bundle.Outcome.TAKES_NO_WRITES) {
+                var _ = noteFailure(route);
+            }
+            ended.countDown();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.router.topology.Database;
+import io.meridian.router.topology.Topology;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which groups have the keys of each database, as this node knows it: from the topology, from a mover, or from its own
+ * replicas, whichever tells the highest generation. Safe for any thread.
+ */
+public final class Layouts {
+    private static final Logger LOG = LoggerFactory.getLogger(Layouts.class);
+
+    private final Router router;
+    private final Map<Integer, OfDatabase> databases = new LinkedHashMap<>();
+
+    /** What this node knows of one database. */
+    static final class OfDatabase {
+        private final Database database;
+        private volatile @Nullable Homes now;
+        // These two are guarded by the monitor of all. The newest layout may name a group that has no replica here yet.
+        private Layout newest;
+        private long holdEndNanos;
+
+        private OfDatabase(Database database, Layout first) {
+            this.database = database;
+            this.newest = first;
+        }
+
+        /** Another object after each change. */
+        Homes now() {
+            Homes known = now;
+            if (known == null) {
+                throw new IllegalStateException("the topology lacks a group of database " + database.name());
+            }
+            return known;
+        }
+    }
+
+    Layouts(Router router, Topology topology) {
+        this.router = router;
+        for (Database database : router.credentials().catalog().databases()) {
+            databases.put(database.id(), new OfDatabase(database, topology.layoutOf(database)));
+        }
+    }
+
+    OfDatabase of(int database) {
+        return Objects.requireNonNull(databases.get(database));
+    }
+
+    /** The layout that this node goes by; throws for a database that is not in the catalog. */
+    public Layout now(int database) {
+        return of(database).now().layout();
+    }
+
+    /** Takes over what a version of the topology says. */
+    synchronized void learn(Topology topology) {
+        databases.values().forEach(one -> learn(one, topology.layoutOf(one.database)));
+    }
+
+    /** Takes over what this node's replicas show, and ends holds that have lasted long enough; about once a second. */
+    synchronized void tend() {
+        for (GroupRoute route : router.routes()) {
+            route.replica().residences().forEach((database, residence) -> {
+                OfDatabase one = databases.get(database);
+                if (one != null) {
+                    learn(one, residence.layout());
+                }
+            });
+        }
+        for (OfDatabase one : databases.values()) {
+            if (one.now().isHeld() && router.nanos() - one.holdEndNanos >= 0) {
+                LOG.warn("database {}: the switch to another group has not come in time", one.database.name());
+                release(one);
+            }
+        }
+    }
+
+    /**
+     * Goes by a layout that a mover tells, unless a later one is known.
+     *
+     * @param holdMillis for so long at most, the database's commands wait for the next layout; 0 lets them go on
+     */
+    public synchronized void switchTo(int database, Layout layout, long holdMillis) {
+        OfDatabase one = databases.get(database);
+        if (one == null) {
+            // This node's configuration lacks it, so it has no clients here.
+            return;
+        }
+        learn(one, layout);
+        if (one.now().layout().generation() != layout.generation()) {
+            return;
+        }
+        if (holdMillis > 0) {
+            one.holdEndNanos = router.nanos() + TimeUnit.MILLISECONDS.toNanos(holdMillis);
+            one.now = one.now().held(true);
+        } else if (one.now().isHeld()) {
+            release(one);
+        }
+    }
+
+    /** Waits until no command of a database is on its way to a group, or the time is over. */
+    public void awaitQuiet(int database, long millis) throws InterruptedException {
+        var _ = router.sessions().awaitQuiet(database, millis);
+    }
+
+    private void release(OfDatabase one) {
+        one.now = one.now().held(false);
+        router.sessions().goOn(one.database.id());
+    }
+
+    private void learn(OfDatabase one, Layout heard) {
+        if (heard.generation() > one.newest.generation()) {
+            one.newest = heard;
+        }
+        Homes before = one.now;
+        if (before != null && before.layout().generation() == one.newest.generation()) {
+            return;
+        }
+        List<String> groups = one.newest.groups();
+        List<GroupRoute> routes = groups.stream()
+                .flatMap(group -> router.findRoute(group).stream())
+                .toList();
+        if (routes.size() < groups.size()) {
+            return;
+        }
+        Homes next = new Homes(one.database.id(), one.newest, routes, false);
+        // The users first: a client that goes on is let in by those of the new group.
+        if (before == null || before.main() != next.main()) {
+            router.credentials()
+                    .follow(
+                            one.database.id(),
+                            next.main().replica(),
+                            next.layout().generation() > 0);
+        }
+        one.now = next;
+        if (before != null) {
+            LOG.info("database {} is now in {}", one.database.name(), String.join(", ", groups));
+            router.sessions().moved(one.database.id());
+        }
+    }
+}

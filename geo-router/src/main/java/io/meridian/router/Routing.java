@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Family;
+import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Permissions;
+import io.meridian.engine.command.Spec;
+import io.meridian.engine.command.Spread;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Layout;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides to which group each command of a session goes. All commands that are not answered yet are at one group, so
+ * they keep their order: one for another group waits for them. For the lane's thread.
+ */
+final class Routing {
+    private final RouterSession session;
+    private final Router router;
+    private Layouts.@Nullable OfDatabase database;
+    // What the session goes by; null before its first command that needs a group.
+    private @Nullable Homes homes;
+    // The same while all commands go to one group at once; else null.
+    private @Nullable Homes plain;
+    private @Nullable GroupRoute current;
+
+    /** What is to be done with a command. */
+    enum Way {
+        /** It goes to {@link #current}, if to any group. */
+        ONE,
+        /** It goes to several groups, see {@link Scatter}. */
+        SEVERAL,
+        /** It is to be offered again once those before it are answered. */
+        LATER,
+        /** It is to be offered again once its database has switched to another group. */
+        HELD
+    }
+
+    /** The keys of a transaction. */
+    interface Transacted {
+        /** Whether commands are being queued. */
+        boolean isOpen();
+
+        /** Calls the action with each queued command that a group is to run. */
+        void forEachQueued(BiConsumer<Spec, Args> action);
+
+        /** One of the watched keys, which all have the same group. */
+        Optional<Bytes> watchedKey();
+    }
+
+    Routing(RouterSession session, Router router) {
+        this.session = session;
+        this.router = router;
+    }
+
+    /** Begins anew with another database, or with none. */
+    void enter(Optional<Access> access) {
+        database =
+                access.map(opened -> router.layouts().of(opened.databaseId())).orElse(null);
+        homes = null;
+        plain = null;
+        current = database == null ? null : database.now().main();
+    }
+
+    /** The group of the commands under way, or of the last one; only for a session that was let in. */
+    GroupRoute current() {
+        return Objects.requireNonNull(current);
+    }
+
+    /** The groups of the session's database as this node knows them now; only for a session that was let in. */
+    Homes newest() {
+        return Objects.requireNonNull(database).now();
+    }
+
+    /** Those that the session goes by. */
+    Homes homes() {
+        return homes == null ? newest() : homes;
+    }
+
+    /** Whether every command goes to {@link #current}, as nearly always. */
+    @SuppressWarnings("ReferenceEquality") // each change makes another object
+    boolean isPlain() {
+        return database == null || database.now() == plain;
+    }
+
+    /** Finds the way of a command; refuses one whose keys have several groups, where it needs them in one. */
+    Way wayOf(Command command, Args args, Transacted transaction) {
+        boolean isEnd = Transactions.isEnd(command) && transaction.isOpen();
+        boolean isLocal = command instanceof Command.Local;
+        if (isLocal && !isEnd && command.spec().keys().isEmpty()) {
+            return Way.ONE;
+        }
+        Homes now = newest();
+        if (now.isHeld()) {
+            return Way.HELD;
+        }
+        if (!now.equals(homes)) {
+            if (session.owed() > 0 && now.layout().generation() > 0) {
+                return Way.LATER;
+            }
+            adopt(now);
+        }
+        if (!now.isSplit()) {
+            return Way.ONE;
+        }
+        Needed needed = new Needed(now);
+        if (isLocal) {
+            transaction.watchedKey().ifPresent(needed::add);
+        }
+        if (isEnd) {
+            transaction.forEachQueued(needed::add);
+        } else {
+            needed.add(command.spec(), args);
+        }
+        Spread spread = command.spec().spread();
+        if (needed.areSeveral && (spread == Spread.ONE || spread == Spread.NOWHERE)) {
+            throw new CommandException(isEnd ? Errors.execAborted(Errors.CROSS_REGION.line()) : Errors.CROSS_REGION);
+        }
+        if (session.owed() > 0 && (needed.areSeveral || needed.route() != current)) {
+            return Way.LATER;
+        }
+        use(needed.route());
+        if (needed.areSeveral) {
+            router.checkWords(command.spec(), args);
+        }
+        return needed.areSeveral ? Way.SEVERAL : Way.ONE;
+    }
+
+    /** Has a blocked command, of which no try is under way, go by the newest layout; refuses it as {@link #wayOf} does. */
+    void follow(Spec command, Args line) {
+        Homes now = newest();
+        adopt(now);
+        Needed needed = new Needed(now);
+        needed.add(command, line);
+        if (needed.areSeveral) {
+            throw new CommandException(Errors.CROSS_REGION);
+        }
+        use(needed.route());
+    }
+
+    /** Sends the next commands to a group; none may be under way to another. */
+    void use(GroupRoute route) {
+        if (route != current) {
+            current = route;
+            session.tracking().forgetWrites();
+        }
+    }
+
+    /** Shows what this node has of the database in each of its groups, the main one last; nothing of a group that is switching. */
+    void look(Consumer<KeyspaceView> at) {
+        Command.Query query = view -> {
+            at.accept(view);
+            return Reply.OK;
+        };
+        newest().routes().reversed().forEach(route -> route.replica().read(session.databaseId(), 0, query.answering()));
+    }
+
+    private void adopt(Homes now) {
+        homes = now;
+        plain = now.isSplit() || now.isHeld() ? null : now;
+        if (!now.isSplit()) {
+            use(now.main());
+        }
+        // With these in its token, a node that has not heard of the move yet cannot show the session what was before.
+        for (Layout.Fence fence : now.layout().fences()) {
+            router.findRoute(fence.group())
+                    .filter(route -> route.replica().isOf(fence.incarnation()))
+                    .ifPresent(route -> session.promises().floors().raise(route, fence.incarnation(), fence.index()));
+        }
+    }
+
+    /** The groups that some commands need. */
+    private static final class Needed {
+        private final Homes homes;
+        private @Nullable GroupRoute first;
+        boolean areSeveral;
+
+        Needed(Homes homes) {
+            this.homes = homes;
+        }
+
+        void add(Spec command, Args line) {
+            areSeveral |= homes.isSplit()
+                    && (command.spread().isOfAll()
+                            || Permissions.optionThatReadsAll(command, line).isPresent());
+            if (command.has(Flag.KNOWS_USERS) || command.family() == Family.MERIDIAN) {
+                add(homes.main());
+            }
+            Spread.forEachKey(command, line, at -> add(line.bytesAt(at)));
+        }
+
+        void add(Bytes key) {
+            add(homes.of(key));
+        }
+
+        private void add(GroupRoute route) {
+            if (first == null) {
+                first = route;
+            }
+            areSeveral |= route != first;
+        }
+
+        GroupRoute route() {
+            return first == null ? homes.main() : first;
+        }
+    }
+}

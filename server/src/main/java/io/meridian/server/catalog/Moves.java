@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.catalog;
+
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.proto.MoveProgress;
+import io.meridian.proto.MoveRecord;
+import io.meridian.proto.SwitchRequest;
+import io.meridian.router.Layouts;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The catalog's part in moving keys between groups, and what nodes tell each other of it. Safe for any thread. */
+public final class Moves {
+    /** For how long a node may hold commands beyond the pause that was ordered: its mover may have died. */
+    private static final int HOLD_MILLIS_BESIDE = 2_000;
+
+    private final NodeId self;
+    private final CatalogKeeper keeper;
+    private final CatalogCalls calls;
+    // Null until the node has a router, and so clients.
+    private volatile @Nullable Layouts layouts;
+    private volatile MoveProgress progress = MoveProgress.getDefaultInstance();
+
+    Moves(NodeId self, CatalogKeeper keeper, CatalogCalls calls) {
+        this.self = self;
+        this.keeper = keeper;
+        this.calls = calls;
+    }
+
+    /** Has what movers tell go to this node's router from now on. */
+    public void attend(Layouts own) {
+        layouts = own;
+    }
+
+    /** The move that is under way, as far as this node has heard. */
+    public Optional<MoveRecord> underWay() {
+        return keeper.topology().move();
+    }
+
+    /** Asks all nodes for a newer topology, and gives the names of those that answer; blocks some seconds at most. */
+    public Set<String> askAround() {
+        return keeper.survey(false).reports().keySet().stream()
+                .map(NodeId::name)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Has all nodes hold back the commands of a move's database until they hear of the next layout, and waits until
+     * some have answered those that they had taken: for half the move's pause at most.
+     */
+    public void hold(MoveRecord move, Layout now, Set<String> awaited) throws InterruptedException {
+        tell(
+                SwitchRequest.newBuilder()
+                        .setLayout(Topology.recordOf(move.getDatabase(), now))
+                        .setHoldMillis(move.getPauseMillis() + HOLD_MILLIS_BESIDE)
+                        .build(),
+                awaited,
+                move.getPauseMillis() / 2);
+    }
+
+    /** Has all nodes go on by a layout; waits for none. */
+    public void release(MoveRecord move, Layout now) throws InterruptedException {
+        tell(
+                SwitchRequest.newBuilder()
+                        .setLayout(Topology.recordOf(move.getDatabase(), now))
+                        .build(),
+                Set.of(),
+                0);
+    }
+
+    private void tell(SwitchRequest request, Set<String> awaited, long millis) throws InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        Semaphore answers = new Semaphore(0);
+        int count = 0;
+        for (NodeAddress node : keeper.topology().nodes()) {
+            if (!node.id().equals(self)) {
+                int permits = awaited.contains(node.id().name()) ? 1 : 0;
+                count += permits;
+                var _ = calls.switchLayout(node.id().name(), request).thenRun(() -> answers.release(permits));
+            }
+        }
+        switchHere(request, millis);
+        // A node that is late is no danger: the old group refuses what it sends.
+        var _ = answers.tryAcquire(count, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Does what another node's mover asks for. */
+    void switchHere(SwitchRequest request) {
+        try {
+            switchHere(request, request.getHoldMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void switchHere(SwitchRequest request, long quietMillis) throws InterruptedException {
+        Layouts own = layouts;
+        if (own != null) {
+            int database = request.getLayout().getDatabase();
+            own.switchTo(database, Topology.layoutOf(request.getLayout().getLayout()), request.getHoldMillis());
+            if (quietMillis > 0) {
+                own.awaitQuiet(database, quietMillis);
+            }
+        }
+    }
+
+    /**
+     * Hands the catalog the end of a move; {@link #underWay} tells whether that has taken it. Blocks some seconds at most.
+     *
+     * @param failure why the layout is not what was ordered; empty where it is
+     */
+    public void end(MoveRecord move, Layout holding, String failure) {
+        Survey survey = keeper.survey(false);
+        Topology now = survey.topology();
+        if (now.move().filter(move::equals).isPresent()) {
+            survey.leaderOf(now.catalogGroup())
+                    .ifPresent(leader -> keeper.propose(leader, TopologyEdit.moved(now, holding, failure)));
+        }
+    }
+
+    /** Notes how far this node's mover is; an empty text for one that has ended. */
+    public void progress(String text, long done, long total) {
+        progress = MoveProgress.newBuilder()
+                .setText(text)
+                .setDone(done)
+                .setTotal(total)
+                .build();
+    }
+
+    MoveProgress progressHere() {
+        return progress;
+    }
+
+    /** How far a move is, if one of the nodes tells it that may lead its target; blocks some seconds at most. */
+    Optional<MoveProgress> progressOf(MoveRecord move) {
+        List<CompletableFuture<Optional<MoveProgress>>> answers =
+                keeper.topology().findGroup(GroupId.parse(move.getTarget())).stream()
+                        .flatMap(group -> group.voters().stream())
+                        .map(voter -> voter.equals(self)
+                                ? CompletableFuture.completedFuture(Optional.of(progress))
+                                : calls.tellMove(voter.name()))
+                        .toList();
+        return answers.stream()
+                .flatMap(answer -> answer.join().stream())
+                .filter(told -> !told.getText().isEmpty())
+                .findFirst();
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.move;
+
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Departure;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.proto.MoveRecord;
+import io.meridian.router.Errands;
+import io.meridian.router.topology.Topology;
+import io.meridian.server.catalog.Moves;
+import io.meridian.store.DepartingKeys;
+import io.meridian.store.Replica;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One try at a move, on the node that leads its target (ADR 0059). Whatever an earlier one has left, and wherever this
+ * one ends: at most one of the two groups serves the keys. For one thread; its methods throw {@link Setback}.
+ */
+final class Attempt {
+    private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
+
+    /** After so many rounds that took too long, keys are taken to go on changing as they do. */
+    private static final int ROUNDS_MAX = 20;
+
+    /** After so many, a round that takes half the pause is good enough; before, one that takes a tenth. */
+    private static final int ROUNDS_STRICT = 4;
+
+    /** Keys end by their dates in the new group: so the calendars of the two may differ by no more. */
+    private static final long CALENDARS_MILLIS_MAX = 250;
+
+    private static final long APPLIED_MILLIS = 10_000;
+
+    /** What is left to a node beside the copy, so that clients are not refused, and no key is evicted for it. */
+    private static final long ROOM_BYTES_MIN = 1 << 20;
+
+    private final MoveRecord move;
+    private final Layout from;
+    private final Layout to;
+    private final Replica source;
+    private final Replica target;
+    private final Steps ofSource;
+    private final Steps ofTarget;
+    private final Errands errands;
+    private final Moves moves;
+    private boolean isSwitching;
+
+    Attempt(MoveRecord move, Replica source, Replica target, Errands errands, Moves moves) {
+        this.move = move;
+        this.from = Topology.layoutOf(move.getFrom());
+        this.to = Topology.layoutOf(move.getTo());
+        this.source = source;
+        this.target = target;
+        this.ofSource = new Steps(errands, move.getSource(), move.getDatabase());
+        this.ofTarget = new Steps(errands, move.getTarget(), move.getDatabase());
+        this.errands = errands;
+        this.moves = moves;
+    }
+
+    /**
+     * Ends all earlier attempts, and has clients go on.
+     *
+     * @return the layout that holds: the new one where an attempt has come so far, else the old one
+     */
+    Layout settle() throws InterruptedException {
+        // In this order: the source may serve again only once the target can no longer open, and the source's revision
+        // shows whether somebody has begun anew since.
+        ofSource.take(Step.ADOPT, from);
+        ofTarget.take(Step.ADOPT, from);
+        if (ofTarget.residence().layout().generation() > from.generation()) {
+            return released(ofTarget.residence().layout().with(ofTarget.entry()));
+        }
+        Residence left = ofSource.residence();
+        if (left.layout().generation() > from.generation()
+                || (left.stage() == Residence.Stage.LEFT && !left.next().placesLike(to))) {
+            throw Setback.passing("group " + move.getSource() + " has given the keys away, and " + move.getTarget()
+                    + " does not have them");
+        }
+        ofSource.take(Step.STAY, from);
+        return released(from);
+    }
+
+    private Layout released(Layout holding) throws InterruptedException {
+        moves.release(move, holding);
+        return holding;
+    }
+
+    /** Copies the keys and switches to the target, behind {@link #settle}; gives the new layout. */
+    Layout carryOut() throws InterruptedException {
+        moves.progress("removes what earlier moves have left", 0, 0);
+        ofSource.sweep();
+        ofTarget.sweep();
+        awaitHere(source, ofSource.entry());
+        DepartingKeys keys = source.departing();
+        long total = keys.memoryBytes(move.getDatabase());
+        // How much a prefix has shows only while it is copied.
+        requireRoom(to.has(move.getSource()) ? 0 : total);
+        long apartMillis = requireCalendars();
+        ofTarget.take(Step.EXPECT, from);
+        try (Copy copy =
+                new Copy(keys, keys.begin(move.getDatabase(), from, to, move.getTarget()), ofTarget, this::check)) {
+            while (copy.walk()) {
+                moves.progress("copies keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
+            }
+            moves.progress("copies keys that have changed meanwhile", total, total + 1);
+            Set<String> nodes = moves.askAround();
+            catchUp(copy);
+            if (Math.abs(requireCalendars() - apartMillis) > CALENDARS_MILLIS_MAX) {
+                throw Setback.passing("a clock has jumped");
+            }
+            return switchOver(copy, nodes);
+        }
+    }
+
+    private void check(Departure.Batch batch) {
+        // Clients wait now, and the end is nearer than the way back.
+        if (isSwitching) {
+            return;
+        }
+        if (!target.isLeader() || !moves.underWay().equals(Optional.of(move))) {
+            throw Setback.passing("the move has another leader, or was cancelled");
+        }
+        requireRoom(batch.memoryBytes());
+    }
+
+    private void requireRoom(long bytes) {
+        long room = source.departing().roomBytes();
+        if (room < bytes + ROOM_BYTES_MIN) {
+            throw Setback.lasting("each node needs memory for a copy of the keys, and has only " + Math.max(0, room)
+                    + " bytes left: raise limits.maxmemory");
+        }
+    }
+
+    /** Refuses calendars that differ; gives how much further the target's time is ahead of its own than the source's. */
+    private long requireCalendars() {
+        long millis = Math.abs(source.calendarMicros() - target.calendarMicros()) / 1_000;
+        if (millis > CALENDARS_MILLIS_MAX) {
+            throw Setback.passing("the clocks of the two groups differ by " + millis
+                    + " ms, and so would the ends of keys: see 'admin doctor'");
+        }
+        return target.departing().aheadMillis() - source.departing().aheadMillis();
+    }
+
+    /** Copies what has changed, round after round, until that takes little enough of the pause. */
+    private void catchUp(Copy copy) {
+        for (int round = 1; ; round++) {
+            long begun = System.nanoTime();
+            copy.round();
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            if (millis <= move.getPauseMillis() / (round > ROUNDS_STRICT ? 2 : 10)) {
+                return;
+            }
+            if (round == ROUNDS_MAX) {
+                throw Setback.lasting("the keys that keep changing take " + millis
+                        + " ms to copy, too long for a pause of " + move.getPauseMillis() + " ms; the largest is "
+                        + copy.largest() + ". Allow more with --pause-ms, or choose a quieter time");
+            }
+        }
+    }
+
+    private Layout switchOver(Copy copy, Set<String> nodes) throws InterruptedException {
+        if (!source.isLive() || source.stalenessMillis() > move.getPauseMillis() + CALENDARS_MILLIS_MAX) {
+            throw Setback.passing("the leader of " + move.getTarget() + " is behind in group " + move.getSource());
+        }
+        isSwitching = true;
+        long begun = System.nanoTime();
+        moves.hold(move, from, nodes);
+        ofSource.take(Step.LEAVE, to);
+        long leftMicros = source.calendarMicros();
+        awaitHere(source, ofSource.entry());
+        copy.round();
+        // A key that was shown as ended must not come back in a group whose time is a little behind.
+        TimeUnit.MICROSECONDS.sleep(Math.min(leftMicros - target.calendarMicros(), CALENDARS_MILLIS_MAX * 1_000));
+        Layout next = to.with(ofSource.entry());
+        ofTarget.take(Step.OPEN, next.with(ofTarget.entry()));
+        Layout opened = released(next.with(ofTarget.entry()));
+        LOG.info(
+                "{}: {} keys were copied, and the switch took {} ms",
+                move.getDescription(),
+                copy.keys(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+        return opened;
+    }
+
+    private static void awaitHere(Replica replica, Layout.Fence entry) throws InterruptedException {
+        BlockingQueue<Boolean> isApplied = new ArrayBlockingQueue<>(1);
+        Runnable forget = replica.whenApplied(entry.index(), APPLIED_MILLIS, isApplied::add);
+        try {
+            if (!Boolean.TRUE.equals(isApplied.poll(APPLIED_MILLIS, TimeUnit.MILLISECONDS)) || !replica.isServing()) {
+                throw Setback.passing("this node's replica of group " + replica.group() + " does not catch up");
+            }
+        } finally {
+            forget.run();
+        }
+    }
+
+    /** Waits until the nodes that answer have the move in both groups: the old keys go next, and a region may be lost. */
+    void awaitEverywhere(Layout opened) throws InterruptedException {
+        moves.progress("waits until all regions have the keys in their new group", 0, 0);
+        Set<String> nodes = moves.askAround();
+        for (Layout.Fence fence : opened.fences()) {
+            if (fence.group().equals(move.getSource()) || fence.group().equals(move.getTarget())) {
+                errands.awaitApplied(nodes, fence);
+            }
+        }
+    }
+}

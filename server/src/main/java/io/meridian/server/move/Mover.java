@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.move;
+
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.proto.MoveRecord;
+import io.meridian.router.Errands;
+import io.meridian.router.Layouts;
+import io.meridian.router.Router;
+import io.meridian.router.topology.Database;
+import io.meridian.router.topology.Topology;
+import io.meridian.server.catalog.Moves;
+import io.meridian.store.Replica;
+import io.meridian.store.Store;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the catalog's move where this node leads its target, and removes from the groups that it leads what moves
+ * have left there. It has a thread only while it does. Safe for any thread.
+ */
+public final class Mover implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
+
+    /** A move is given up after so many attempts of one leader. */
+    private static final int ATTEMPTS_MAX = 5;
+
+    private static final long RETRY_MILLIS = 500;
+
+    private final List<Database> databases;
+    private final Store store;
+    private final Layouts layouts;
+    private final Errands errands;
+    private final Moves moves;
+    // Guarded by the monitor.
+    private @Nullable Thread thread;
+    private boolean isClosed;
+    // The last trouble that was logged; for the thread.
+    private String logged = "";
+
+    private interface Work {
+        void run() throws InterruptedException;
+    }
+
+    public Mover(List<Database> databases, Store store, Router router, Moves moves) {
+        this.databases = databases;
+        this.store = store;
+        this.layouts = router.layouts();
+        this.errands = router.errands();
+        this.moves = moves;
+        moves.attend(layouts);
+    }
+
+    /** Begins what is to be done, if anything; about once a second, and with each version of the topology. Does not block. */
+    public synchronized void look() {
+        if (isClosed || (thread != null && thread.isAlive())) {
+            return;
+        }
+        Optional<MoveRecord> move = ownMove();
+        if (move.isPresent()) {
+            start(() -> carryOut(move.get().getSince()));
+            return;
+        }
+        for (Database database : databases) {
+            Layout holding = layouts.now(database.id());
+            boolean isMoving = moves.underWay()
+                    .filter(other -> other.getDatabase() == database.id())
+                    .isPresent();
+            for (Replica replica : store.replicas()) {
+                if (!isMoving && replica.isLeader() && isUntidy(replica, database, holding)) {
+                    start(() -> tidy(replica, database.id(), holding));
+                    return;
+                }
+            }
+        }
+    }
+
+    private Optional<MoveRecord> ownMove() {
+        return moves.underWay()
+                .filter(move -> store.replica(move.getTarget())
+                        .filter(Replica::isLeader)
+                        .isPresent());
+    }
+
+    private void start(Work work) {
+        thread = Thread.ofPlatform().daemon().name("move").start(() -> {
+            try {
+                work.run();
+            } catch (InterruptedException _) {
+                LOG.debug("a move is left to the next leader: the node stops");
+            } catch (Setback setback) {
+                log(setback);
+            } catch (RuntimeException | Error failed) {
+                LOG.error("a move has failed, and is tried again", failed);
+            } finally {
+                moves.progress("", 0, 0);
+            }
+        });
+    }
+
+    private void log(Setback setback) {
+        if (!setback.reason().equals(logged)) {
+            logged = setback.reason();
+            LOG.warn("a move cannot go on: {}", logged);
+        }
+    }
+
+    /** Goes on until the move that a version of the topology has begun is over, or another node's. */
+    private void carryOut(long since) throws InterruptedException {
+        String failure = "";
+        int attempts = 0;
+        for (MoveRecord move = ownMove().orElse(null);
+                move != null && move.getSince() == since;
+                move = ownMove().orElse(null)) {
+            try {
+                attempt(move, failure);
+            } catch (Setback setback) {
+                log(setback);
+                moves.progress("tries again: " + setback.reason(), 0, 0);
+                if (failure.isEmpty() && (setback.isFinal() || ++attempts == ATTEMPTS_MAX)) {
+                    failure = setback.reason();
+                }
+            }
+            // Also where the catalog has not taken the end. Nothing tells when a leader is back, or a replica has
+            // caught up.
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** @param failure why the move is to be given up; empty where it is not */
+    private void attempt(MoveRecord move, String failure) throws InterruptedException {
+        Attempt attempt = new Attempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
+        long before = Topology.layoutOf(move.getFrom()).generation();
+        Layout holding = attempt.settle();
+        if (holding.generation() == before && failure.isEmpty() && !move.getIsCancelled()) {
+            holding = attempt.carryOut();
+        }
+        boolean hasMoved = holding.generation() > before;
+        if (hasMoved) {
+            attempt.awaitEverywhere(holding);
+        }
+        if (move.getIsCancelled()) {
+            moves.end(move, holding, hasMoved ? "the keys have moved already" : "");
+        } else {
+            moves.end(move, holding, hasMoved ? "" : failure);
+        }
+    }
+
+    private Replica replica(String group) {
+        return store.replica(group).orElseThrow(() -> Setback.passing("this node has no replica of group " + group));
+    }
+
+    /** Whether a group has not heard of the layout that holds, or still has keys that are another's. */
+    private static boolean isUntidy(Replica replica, Database database, Layout holding) {
+        Residence residence = replica.residences().get(database.id());
+        if (residence == null) {
+            // A group that was restored, or failed over, from before the move.
+            return holding.generation() > 0
+                    && database.placement().group().toString().equals(replica.group());
+        }
+        long own = residence.next().generation();
+        return own < holding.generation()
+                || (own == holding.generation() && residence.stage() != Residence.Stage.SETTLED);
+    }
+
+    private void tidy(Replica replica, int database, Layout holding) throws InterruptedException {
+        Steps steps = new Steps(errands, replica.group(), database);
+        steps.take(Step.ADOPT, holding);
+        steps.sweep();
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

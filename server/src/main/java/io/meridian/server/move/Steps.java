@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.move;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.router.Errands;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Has one group take the steps of a move of one database; each throws {@link Setback} where it may not have. For one thread. */
+final class Steps {
+    private final Errands errands;
+    private final String group;
+    private final int database;
+    private @Nullable Residence residence;
+    private Layout.@Nullable Fence entry;
+
+    Steps(Errands errands, String group, int database) {
+        this.errands = errands;
+        this.group = group;
+        this.database = database;
+    }
+
+    /** As the last step has left it. */
+    Residence residence() {
+        return Objects.requireNonNull(residence);
+    }
+
+    /** That of the last step. */
+    Layout.Fence entry() {
+        return Objects.requireNonNull(entry);
+    }
+
+    /** Takes a step that is refused where another mover has taken one since the last of these. */
+    void take(Step step, Layout layout) throws InterruptedException {
+        run(MoveCommands.line(step, group, residence == null ? 0 : residence.revision(), layout));
+    }
+
+    void piece(Bytes piece, boolean isLast) throws InterruptedException {
+        run(MoveCommands.line(residence().revision(), piece, isLast));
+    }
+
+    /** Removes all keys that the group has been left with, and does not serve. */
+    void sweep() throws InterruptedException {
+        while (residence().stage() == Residence.Stage.SWEEPING) {
+            take(Step.SWEEP, residence().layout());
+        }
+    }
+
+    private void run(Args line) throws InterruptedException {
+        Errands.Done done;
+        try {
+            done = errands.run(group, database, line);
+        } catch (TimeoutException unanswered) {
+            throw Setback.passing(String.valueOf(unanswered.getMessage()));
+        }
+        if (!(done.reply() instanceof Reply.Bulk(Bytes encoded))) {
+            throw Setback.passing("group " + group + " has answered: "
+                    + (done.reply() instanceof Reply.Failure refusal ? refusal.line() : done.reply()));
+        }
+        residence = Residence.decoded(encoded);
+        entry = done.entry();
+    }
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.geo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.engine.testing.differential.RespValue;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import io.meridian.store.Replica;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Databases and prefixes move between groups while clients use them, and these see no error. */
+final class MoveIT {
+    // A slow machine may take long for an election, and for a switch.
+    private static final String PATIENT = "timeouts: {request: 40s}";
+    private static final String MOVE = "move-database?pause-ms=20000&name=default&to=";
+    private static final String PLACE = "place-prefix?pause-ms=20000&name=default&prefix=";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aDatabaseTakesAllAlongThatItsClientsCountOn() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                        ClusterPlan.threeRegions(1).withRoundTripMillis(20).with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Appender home = new Appender(cluster, "us-1", "home");
+                Appender far = new Appender(cluster, "ap-1", "far");
+                Client client = cluster.client("eu-1");
+                Client watcher = cluster.client("ap-1");
+                Client subscriber = cluster.client("ap-1")) {
+            fill(client, "key:", 3_000);
+            client.run("SETRANGE large 1000000 x");
+            client.run("SET lock 1 EX 1000");
+            client.run("ACL SETUSER ada on >secret allkeys +@all");
+            String end = client.run("PEXPIRETIME lock");
+            String script = client.run("SCRIPT LOAD 'return 7'");
+            String token = client.run("MERIDIAN TOKEN");
+            Set<String> scanned = new HashSet<>();
+            String cursor = scan(client, "0", scanned);
+            watcher.run("WATCH lock");
+            subscriber.run("SUBSCRIBE news");
+            CompletableFuture<String> popped = blocked(cluster, "ap-1", "BLPOP jobs 0");
+            CompletableFuture<String> read = blocked(cluster, "us-1", "XREAD BLOCK 0 STREAMS events $");
+            assertThat(operator.carryOut("us-1", MOVE + "eu&dry-run")).contains("bytes would be copied");
+
+            assertThat(operator.carryOut("us-1", MOVE + "eu&run=1")).containsPattern("default +- +eu/0 +eu");
+
+            assertThat(client.pipeline(List.of("PEXPIRETIME lock", "EVALSHA " + script + " 0", "STRLEN large")))
+                    .containsExactly(end, "7", "1000001");
+            assertThat(watcher.pipeline(List.of("MULTI", "SET lock 2", "EXEC", "MERIDIAN SYNC " + token)))
+                    .endsWith("(nil)", "OK");
+            while (!cursor.equals("0")) {
+                cursor = scan(client, cursor, scanned);
+            }
+            assertThat(scanned).hasSize(3_000);
+            client.pipeline(List.of("RPUSH jobs one", "XADD events 1-1 f v", "PUBLISH news moved"));
+            assertThat(popped.get()).isEqualTo("[jobs, one]");
+            assertThat(read.get()).contains("1-1");
+            assertThat(subscriber.run("PING")).isNotEmpty();
+            Await.until(
+                    "the old keys are gone", () -> cluster.replica("us-1", "us").memoryBytes() == 0);
+
+            cluster.stop("eu-1");
+            cluster.startAgain("eu-1");
+            operator.carryOut("ap-1", MOVE + "us/0&run=2");
+
+            home.awaitMore();
+            far.awaitMore();
+            String lengths = List.of(home.end(), far.end()).toString();
+            try (Client ada = Client.open("ada", cluster.resp("eu-1"), 2, "default/ada+linearizable", "secret")) {
+                assertThat(ada.pipeline(List.of("LLEN home", "LLEN far"))).hasToString(lengths);
+            }
+            operator.carryOut("us-1", "verify?run=last");
+        }
+    }
+
+    @Test
+    void aPrefixIsWrittenAtItsOwnHomeAndCommandsOfAllKeysFindIt() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Appender placed = new Appender(cluster, "eu-1", "eu:list");
+                Client client = cluster.client("eu-1")) {
+            fill(client, "key:eu:", 1_500);
+            fill(client, "key:us:", 1_500);
+            CompletableFuture<String> apart = blocked(cluster, "us-1", "BLPOP eu:jobs us:jobs 0");
+
+            operator.carryOut("us-1", PLACE + "eu:&to=eu&run=1");
+            assertThat(operator.carryOut("us-1", PLACE + "key:eu:&to=eu&run=2"))
+                    .containsPattern("default +key:eu: +eu/0");
+
+            placed.awaitMore();
+            assertThat(client.run("MERIDIAN CONSISTENCY linearizable")).isEqualTo("OK");
+            String length = placed.end();
+            assertThat(client.run("LLEN eu:list")).isEqualTo(length);
+            assertThat(client.field("MERIDIAN LAST", "node")).isEqualTo("eu-1");
+            assertThat(apart.get()).startsWith("-CROSSREGION");
+            assertThat(client.pipeline(List.of(
+                            "SET eu:a 1", "SET us:a 2", "INCR eu:a", "MGET us:a none eu:a", "EXISTS eu:a us:a eu:a")))
+                    .containsExactly("OK", "OK", "2", "[2, (nil), 2]", "3");
+            for (String line : List.of(
+                    "MSET eu:a 1 us:a 1",
+                    "RENAME eu:a us:a",
+                    "EVAL 'return 1' 2 eu:a us:a",
+                    "WATCH eu:a us:a",
+                    "SORT l GET *")) {
+                assertThat(client.run(line)).as(line).startsWith("-CROSSREGION");
+            }
+            assertThat(client.pipeline(List.of("MULTI", "INCR eu:a", "INCR us:a", "EXEC"))
+                            .getLast())
+                    .contains("EXECABORT", "CROSSREGION");
+            assertThat(client.pipeline(List.of("WATCH eu:a", "MULTI", "INCR eu:a", "INCR eu:b", "EXEC"))
+                            .getLast())
+                    .isEqualTo("[3, 1]");
+            String script = client.run("SCRIPT LOAD 'return redis.call(\"GET\", KEYS[1])'");
+            assertThat(client.pipeline(List.of(
+                            "EVALSHA " + script + " 1 eu:a",
+                            "EVALSHA " + script + " 1 us:a",
+                            "KEYS ??:a",
+                            "DEL eu:a us:a eu:b eu:list",
+                            "WAIT 1 0")))
+                    .containsExactly("3", "2", "[us:a, eu:a]", "4", "1");
+            Set<String> scanned = new HashSet<>();
+            String cursor = "0";
+            do {
+                cursor = scan(client, cursor, scanned);
+            } while (!cursor.equals("0"));
+            assertThat(scanned).hasSize(3_000);
+            Await.until("the old keys are gone", () -> client.number("DBSIZE") == 3_000);
+            assertThat(client.run("INFO keyspace")).contains("keys=3000");
+
+            operator.carryOut("us-1", PLACE + "key:eu:&to=us&run=3");
+            assertThat(client.pipeline(
+                            List.of("MSET key:eu:1 1 key:us:1 1", "SET eu:a 1", "FLUSHALL", "RANDOMKEY", "GET eu:a")))
+                    .containsExactly("OK", "OK", "OK", "(nil)", "(nil)");
+        }
+    }
+
+    @Test
+    void aMoverThatDiesWhileNobodyServesTheKeysIsFollowedByAnother() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 3, 0, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Client client = cluster.client("us-1")) {
+            fill(client, "key:", 100);
+            String mover = cluster.awaitLeader("eu");
+            Replica source = cluster.replica(cluster.awaitLeader("us"), "us");
+            // The mover hears that the keys have left half a second after this test does.
+            cluster.roundTripMillis(1_000);
+            Await.until(
+                    "the order is taken",
+                    () -> operator.give("us-1", MOVE + "eu&run=1").statusCode() == 202);
+            Await.until(
+                    "the keys have left",
+                    () -> source.residences().values().stream().anyMatch(now -> now.stage() == Residence.Stage.LEFT));
+
+            cluster.kill(mover);
+            cluster.roundTripMillis(0);
+
+            operator.carryOut("us-1", MOVE + "eu&run=1");
+            assertThat(client.pipeline(List.of("INCR key:1", "DBSIZE"))).containsExactly("2", "100");
+        }
+    }
+
+    private static void fill(Client client, String prefix, int keys) {
+        client.run("MSET"
+                + IntStream.range(0, keys)
+                        .mapToObj(i -> " " + prefix + i + " 1")
+                        .collect(Collectors.joining()));
+    }
+
+    /** Adds the next keys that {@link #fill} has made, and gives the next cursor. */
+    private static String scan(Client client, String cursor, Set<String> found) {
+        List<RespValue> reply =
+                client.ask("SCAN " + cursor + " COUNT 1000 MATCH key:*").items();
+        reply.getLast().items().forEach(key -> found.add(Client.text(key)));
+        return Client.text(reply.getFirst());
+    }
+
+    /** The reply to a command, which is blocked when this returns. */
+    private static CompletableFuture<String> blocked(LocalCluster cluster, String node, String line) {
+        CompletableFuture<String> reply = CompletableFuture.supplyAsync(
+                () -> {
+                    try (Client client = cluster.client(node)) {
+                        return client.run(line);
+                    }
+                },
+                task -> Thread.ofPlatform().daemon().start(task));
+        try (Client other = cluster.client(node)) {
+            Await.until("it is blocked", () -> other.run("INFO clients").contains("blocked_clients:1"));
+        }
+        return reply;
+    }
+}
