@@ -22,29 +22,29 @@ final class Diagnosis {
 
     private Diagnosis() {}
 
-    static List<Finding> findings(Survey survey) {
+    static List<Finding> findings(Checkups checkups) {
         List<Finding> all = new ArrayList<>();
-        survey.silent().forEach((node, why) -> all.add(silent(why).onNode(node)));
-        survey.told()
+        checkups.silent().forEach((node, why) -> all.add(silent(why).onNode(node)));
+        checkups.told()
                 .forEach((node, checkup) -> checkup.getFindingsList().forEach(told -> all.add(Finding.of(node, told))));
-        for (Group group : survey.topology().groups()) {
+        for (Group group : checkups.topology().groups()) {
             String name = group.id().toString();
-            boolean hasLeader = survey.hasLeader(group);
-            ofVoters(survey, group, hasLeader).ifPresent(found -> all.add(found.inGroup(name)));
-            for (String node : Survey.nodesOf(group)) {
-                if (survey.told().containsKey(node)) {
-                    survey.replica(node, group)
+            boolean hasLeader = checkups.hasLeader(group);
+            ofVoters(checkups, group, hasLeader).ifPresent(found -> all.add(found.inGroup(name)));
+            for (String node : Checkups.nodesOf(group)) {
+                if (checkups.told().containsKey(node)) {
+                    checkups.replica(node, group)
                             .map(replica -> ofReplica(replica, hasLeader))
                             .orElseGet(() -> Optional.of(missing()))
                             .ifPresent(found -> all.add(found.onNode(node).inGroup(name)));
                 }
             }
         }
-        if (survey.versions().size() > 1) {
-            all.add(mixed(survey));
+        if (checkups.versions().size() > 1) {
+            all.add(mixed(checkups));
         }
-        if (survey.topology().record().getChange().getIsUnderWay()) {
-            all.add(changing(survey.topology().record().getChange().getDescription()));
+        if (checkups.topology().record().getChange().getIsUnderWay()) {
+            all.add(changing(checkups.topology().record().getChange().getDescription()));
         }
         all.sort(WORST_FIRST);
         return all;
@@ -68,10 +68,11 @@ final class Diagnosis {
                         + " directory, and run 'meridian admin replace-node'.");
     }
 
-    private static Optional<Finding> ofVoters(Survey survey, Group group, boolean hasLeader) {
-        List<String> voters = Survey.names(group.voters());
+    private static Optional<Finding> ofVoters(Checkups checkups, Group group, boolean hasLeader) {
+        List<String> voters = Checkups.names(group.voters());
         if (!hasLeader) {
-            long answering = voters.stream().filter(survey.told()::containsKey).count();
+            long answering =
+                    voters.stream().filter(checkups.told()::containsKey).count();
             return Optional.of(new Finding(
                     Severity.CRITICAL,
                     "no-leader",
@@ -80,8 +81,8 @@ final class Diagnosis {
                     "More than half of the voters must run and reach each other: mend what is found on them. An"
                             + " election takes some seconds."));
         }
-        List<String> able = survey.ableVoters(group);
-        int spare = able.size() - Survey.majority(group);
+        List<String> able = checkups.ableVoters(group);
+        int spare = able.size() - Checkups.majority(group);
         if (spare > 0) {
             return Optional.empty();
         }
@@ -119,7 +120,7 @@ final class Diagnosis {
                     "Mend what is named; the replica then goes on by itself."));
         }
         // Without a leader all replicas grow old, which is no fault of theirs.
-        if (!hasLeader || Survey.keepsUp(replica)) {
+        if (!hasLeader || Checkups.keepsUp(replica)) {
             return Optional.empty();
         }
         long millis = replica.getStalenessMillis();
@@ -141,19 +142,19 @@ final class Diagnosis {
                 "Wait, if the group has just been given to the node. Else read the node's log.");
     }
 
-    private static Finding mixed(Survey survey) {
+    private static Finding mixed(Checkups checkups) {
         return new Finding(
                 Severity.WARNING,
                 "mixed-versions",
-                survey.versions().entrySet().stream()
+                checkups.versions().entrySet().stream()
                         .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
                         .collect(Collectors.joining("; ")),
                 "Finish the upgrade, or go back: 'meridian admin upgrade' tells how far it is.");
     }
 
     /** Notes alone leave the outcome good. In text, each remedy stands once, below the table. */
-    static Outcome outcome(Survey survey, Order.Request request) {
-        List<Finding> found = findings(survey);
+    static Outcome outcome(Checkups checkups, Order.Request request) {
+        List<Finding> found = findings(checkups);
         boolean isJson = request.has(Order.Request.JSON);
         boolean showsKeys = request.right().includes(Order.Right.ADMIN);
         Table table = isJson
@@ -175,8 +176,8 @@ final class Diagnosis {
                         wrong == 0
                                 ? "nothing is wrong"
                                 : wrong + (wrong == 1 ? " thing is wrong" : " things are wrong"),
-                        survey.told().size(),
-                        survey.nodes().size());
+                        checkups.told().size(),
+                        checkups.nodes().size());
         Outcome.State state = wrong == 0 ? Outcome.State.DONE : Outcome.State.FAILED;
         if (isJson) {
             return new Outcome(state, sum).with(table);

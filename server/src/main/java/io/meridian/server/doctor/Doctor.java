@@ -71,11 +71,11 @@ public final class Doctor {
         orders.add(
                 "doctor",
                 Order.Right.READ,
-                request -> Diagnosis.outcome(survey(vitals, topology.get(), true), request));
+                request -> Diagnosis.outcome(askAll(vitals, topology.get(), true), request));
         orders.add(
                 "upgrade",
                 Order.Right.READ,
-                request -> new Upgrade(survey(vitals, topology.get(), false)).outcome(request));
+                request -> new Upgrade(askAll(vitals, topology.get(), false)).outcome(request));
         return () -> {
             attended = null;
             checks.clear();
@@ -152,7 +152,7 @@ public final class Doctor {
     }
 
     /** Asks all nodes at once; blocks until each has answered, or the time is over. */
-    private Survey survey(Vitals vitals, Topology topology, boolean withFindings) {
+    private Checkups askAll(Vitals vitals, Topology topology, boolean withFindings) {
         CheckupRequest request =
                 CheckupRequest.newBuilder().setWithFindings(withFindings).build();
         List<ManagedChannel> channels = new ArrayList<>();
@@ -178,7 +178,7 @@ public final class Doctor {
         return DoctorPeerGrpc.newFutureStub(channel).examine(request);
     }
 
-    private static Survey await(Topology topology, Map<String, Future<Checkup>> answers) {
+    private static Checkups await(Topology topology, Map<String, Future<Checkup>> answers) {
         long deadline = System.nanoTime() + ANSWERS.toNanos();
         Map<String, Checkup> told = new TreeMap<>();
         Map<String, String> silent = new TreeMap<>();
@@ -199,6 +199,6 @@ public final class Doctor {
                 silent.put(node, "it was not waited for");
             }
         });
-        return new Survey(topology, told, silent);
+        return new Checkups(topology, told, silent);
     }
 }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The answer to {@code admin upgrade}: versions and levels, the way back, and which node may be restarted now. */
-record Upgrade(Survey survey) {
+record Upgrade(Checkups checkups) {
     private static final Comparator<ReplicaCheckup> BY_LEVEL = Comparator.comparingInt(ReplicaCheckup::getLevel);
 
     Outcome outcome(Order.Request request) {
@@ -27,13 +27,13 @@ record Upgrade(Survey survey) {
         }
         List<String> lines = new ArrayList<>(levels());
         lines.addAll(wayBack());
-        survey.silent().forEach((silent, why) -> lines.add("node " + silent + " is not counted: " + why));
-        Outcome.State state = survey.silent().isEmpty() ? Outcome.State.DONE : Outcome.State.INCOMPLETE;
+        checkups.silent().forEach((silent, why) -> lines.add("node " + silent + " is not counted: " + why));
+        Outcome.State state = checkups.silent().isEmpty() ? Outcome.State.DONE : Outcome.State.INCOMPLETE;
         return new Outcome(state, String.join("\n", lines)).with(request.has("groups") ? groups() : nodes());
     }
 
     private Outcome mayRestart(String node) {
-        if (!survey.nodes().contains(node)) {
+        if (!checkups.nodes().contains(node)) {
             return Outcome.refused("the cluster has no node '" + node + "'");
         }
         return objection(node)
@@ -43,21 +43,21 @@ record Upgrade(Survey survey) {
 
     /** Why a group would lack a majority without this node; empty where none would. */
     private Optional<String> objection(String node) {
-        for (Group group : survey.topology().groups()) {
-            if (survey.topology().record().getChange().getIsUnderWay() && !isOut(node, group)) {
+        for (Group group : checkups.topology().groups()) {
+            if (checkups.topology().record().getChange().getIsUnderWay() && !isOut(node, group)) {
                 // The topology has the voters that the group is to have, not those that it has.
                 return Optional.of("the members are being changed, and any node may be needed as a voter");
             }
-            List<String> others = new ArrayList<>(Survey.names(group.voters()));
+            List<String> others = new ArrayList<>(Checkups.names(group.voters()));
             if (!others.remove(node) || isOut(node, group)) {
                 continue;
             }
-            if (others.size() < Survey.majority(group)) {
+            if (others.size() < Checkups.majority(group)) {
                 return Optional.of(
                         "group " + group.id() + " has fewer than three voters, and takes no writes meanwhile");
             }
-            List<String> able = survey.ableVoters(group);
-            if (others.stream().filter(able::contains).count() < Survey.majority(group)) {
+            List<String> able = checkups.ableVoters(group);
+            if (others.stream().filter(able::contains).count() < Checkups.majority(group)) {
                 others.removeAll(able);
                 return Optional.of(
                         "group " + group.id() + " needs it while these do not keep up: " + String.join(", ", others));
@@ -68,15 +68,15 @@ record Upgrade(Survey survey) {
 
     /** Whether a voter is surely of no use to its group. One that is silent may only be cut off from this node. */
     private boolean isOut(String node, Group group) {
-        return survey.replica(node, group)
+        return checkups.replica(node, group)
                 .filter(replica -> !replica.getProblem().isEmpty())
                 .isPresent();
     }
 
     private Table nodes() {
         Table table = new Table("node", "version", "knows", "allows", "may-restart", "why-not");
-        for (String node : survey.nodes()) {
-            Checkup told = survey.told().get(node);
+        for (String node : checkups.nodes()) {
+            Checkup told = checkups.told().get(node);
             Optional<String> objection = objection(node);
             table.add(
                     node,
@@ -91,7 +91,7 @@ record Upgrade(Survey survey) {
 
     private Table groups() {
         Table table = new Table("group", "level", "earliest-version");
-        for (Group group : survey.topology().groups()) {
+        for (Group group : checkups.topology().groups()) {
             Optional<ReplicaCheckup> highest = highest(group);
             table.add(
                     group.id(),
@@ -103,14 +103,14 @@ record Upgrade(Survey survey) {
 
     /** The replica that tells a group's level: others may not have applied the entry that has raised it. */
     private Optional<ReplicaCheckup> highest(Group group) {
-        return Survey.nodesOf(group).stream()
-                .flatMap(node -> survey.replica(node, group).stream())
+        return Checkups.nodesOf(group).stream()
+                .flatMap(node -> checkups.replica(node, group).stream())
                 .max(BY_LEVEL);
     }
 
     private List<String> levels() {
         Map<Integer, List<String>> groups = new TreeMap<>();
-        for (Group group : survey.topology().groups()) {
+        for (Group group : checkups.topology().groups()) {
             highest(group)
                     .ifPresent(replica -> groups.computeIfAbsent(replica.getLevel(), _ -> new ArrayList<>())
                             .add(replica.getGroup()));
@@ -121,7 +121,7 @@ record Upgrade(Survey survey) {
     }
 
     private List<String> wayBack() {
-        Optional<ReplicaCheckup> highest = survey.topology().groups().stream()
+        Optional<ReplicaCheckup> highest = checkups.topology().groups().stream()
                 .flatMap(group -> highest(group).stream())
                 .max(BY_LEVEL);
         if (highest.isEmpty()) {
@@ -149,7 +149,7 @@ record Upgrade(Survey survey) {
     }
 
     private String nodes(Predicate<Checkup> which) {
-        return survey.told().entrySet().stream()
+        return checkups.told().entrySet().stream()
                 .filter(node -> which.test(node.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.joining(", "));

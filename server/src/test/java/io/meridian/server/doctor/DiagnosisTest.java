@@ -11,11 +11,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class DiagnosisTest {
-    private final Surveys cluster = new Surveys();
+    private final ExaminedCluster cluster = new ExaminedCluster();
 
     @Test
     void notesAloneLeaveTheOutcomeGood() {
-        Outcome outcome = Diagnosis.outcome(cluster.survey(), new Order.Request(Map.of()));
+        Outcome outcome = Diagnosis.outcome(cluster.checkups(), new Order.Request(Map.of()));
 
         assertThat(outcome.state()).isEqualTo(Outcome.State.DONE);
         assertThat(outcome.text()).isEqualTo("""
@@ -32,7 +32,7 @@ final class DiagnosisTest {
     void aSilentVoterLeavesNoneToSpare() {
         assertThat(wrong(cluster.silent("us-3")))
                 .containsExactly("warning no-spare-voter us/0", "warning node-silent us-3");
-        assertThat(Diagnosis.outcome(cluster.survey(), new Order.Request(Map.of()))
+        assertThat(Diagnosis.outcome(cluster.checkups(), new Order.Request(Map.of()))
                         .state())
                 .isEqualTo(Outcome.State.FAILED);
     }
@@ -57,7 +57,7 @@ final class DiagnosisTest {
     void replicasThatAreStoppedHinderedOrBehindAreNamed() {
         cluster.replica("us-2", replica -> replica.setProblem("broken").setServes(false))
                 .replica("us-3", replica -> replica.setHindrance("no space"))
-                .replica("eu-1", replica -> replica.setStalenessMillis(Survey.STALE_MILLIS + 1))
+                .replica("eu-1", replica -> replica.setStalenessMillis(Checkups.STALE_MILLIS + 1))
                 .node("us-1", node -> node.removeReplicas(1));
 
         assertThat(wrong(cluster))
@@ -78,7 +78,7 @@ final class DiagnosisTest {
     @Test
     void mixedVersionsAreNamedWithTheirNodes() {
         assertThat(Diagnosis.findings(cluster.node("us-2", node -> node.setVersion("1.1"))
-                                .survey())
+                                .checkups())
                         .getFirst()
                         .problem())
                 .isEqualTo("1.0 on eu-1, us-1, us-3; 1.1 on us-2");
@@ -87,25 +87,25 @@ final class DiagnosisTest {
     @Test
     void onlyWhoMayDoEverythingIsShownKeys() {
         Finding hot = new Finding(Severity.NOTE, "hot-key", "hot", "cool it").ofKey("session:4711");
-        Survey survey =
-                cluster.node("us-2", node -> node.addFindings(hot.toWire())).survey();
+        Checkups checkups =
+                cluster.node("us-2", node -> node.addFindings(hot.toWire())).checkups();
         Map<String, List<String>> json = Map.of("json", List.of(""));
 
-        assertThat(Diagnosis.findings(survey)).contains(hot.onNode("us-2"));
-        assertThat(Diagnosis.outcome(survey, new Order.Request(json)).json())
+        assertThat(Diagnosis.findings(checkups)).contains(hot.onNode("us-2"));
+        assertThat(Diagnosis.outcome(checkups, new Order.Request(json)).json())
                 .contains("\"key\":\"session:4711\",\"remedy\":\"cool it\"");
-        assertThat(Diagnosis.outcome(survey, new Order.Request(Map.of())).text())
+        assertThat(Diagnosis.outcome(checkups, new Order.Request(Map.of())).text())
                 .contains("hot: session:4711");
-        assertThat(Diagnosis.outcome(survey, new Order.Request(json, Order.Right.OPERATE))
+        assertThat(Diagnosis.outcome(checkups, new Order.Request(json, Order.Right.OPERATE))
                         .json())
                 .doesNotContain("4711");
-        assertThat(Diagnosis.outcome(survey, new Order.Request(Map.of(), Order.Right.OPERATE))
+        assertThat(Diagnosis.outcome(checkups, new Order.Request(Map.of(), Order.Right.OPERATE))
                         .text())
                 .doesNotContain("4711");
     }
 
-    private static List<String> wrong(Surveys cluster) {
-        return Diagnosis.findings(cluster.survey()).stream()
+    private static List<String> wrong(ExaminedCluster cluster) {
+        return Diagnosis.findings(cluster.checkups()).stream()
                 .filter(found -> found.severity() != Severity.NOTE)
                 .map(found ->
                         found.severity() + " " + found.check() + " " + (found.group() + " " + found.node()).strip())

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class UpgradeTest {
-    private final Surveys cluster = new Surveys();
+    private final ExaminedCluster cluster = new ExaminedCluster();
 
     @Test
     void beforeAnUpgradeItSaysHowToKeepTheWayBack() {
@@ -72,7 +72,7 @@ final class UpgradeTest {
         cluster.changing();
 
         assertThat(mayRestart("us-2")).isEqualTo(State.FAILED);
-        assertThat(Diagnosis.findings(cluster.survey()))
+        assertThat(Diagnosis.findings(cluster.checkups()))
                 .extracting(Finding::check)
                 .contains("members-changing");
     }
@@ -114,6 +114,6 @@ final class UpgradeTest {
     }
 
     private Outcome outcome(String parameter, String value) {
-        return new Upgrade(cluster.survey()).outcome(new Order.Request(Map.of(parameter, List.of(value))));
+        return new Upgrade(cluster.checkups()).outcome(new Order.Request(Map.of(parameter, List.of(value))));
     }
 }

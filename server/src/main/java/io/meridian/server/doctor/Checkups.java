@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param told by the names of nodes
  * @param silent the other nodes of the topology, each with why it has told nothing
  */
-record Survey(Topology topology, Map<String, Checkup> told, Map<String, String> silent) {
+record Checkups(Topology topology, Map<String, Checkup> told, Map<String, String> silent) {
     /** A replica learns how old it is ten times a second, and an election takes up to four seconds. */
     static final long STALE_MILLIS = 5_000;
 
@@ -53,7 +53,7 @@ record Survey(Topology topology, Map<String, Checkup> told, Map<String, String> 
     /** The voters that can be counted on: they answer, can write, and are up to date. */
     List<String> ableVoters(Group group) {
         return names(group.voters()).stream()
-                .filter(node -> replica(node, group).filter(Survey::keepsUp).isPresent())
+                .filter(node -> replica(node, group).filter(Checkups::keepsUp).isPresent())
                 .filter(node -> !Objects.requireNonNull(told.get(node)).getDiskHangs())
                 .toList();
     }

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Makes surveys of a cluster with us-1 to us-3, and eu-1: all is well, and the first of a region leads, until told. */
-final class Surveys {
+/** The checkups of us-1 to us-3, and eu-1: all is well, and the first of a region leads, until told otherwise. */
+final class ExaminedCluster {
     private static final Topology TOPOLOGY = new Topology("test", List.of(region("us", 3), region("eu", 1)));
 
     private final Map<String, Checkup.Builder> told = new TreeMap<>();
     private final Map<String, String> silent = new TreeMap<>();
     private Topology topology = TOPOLOGY;
 
-    Surveys() {
+    ExaminedCluster() {
         for (NodeAddress address : TOPOLOGY.nodes()) {
             String node = address.id().name();
             Checkup.Builder checkup =
@@ -52,38 +52,38 @@ final class Surveys {
                         .toList());
     }
 
-    Surveys node(String node, Consumer<Checkup.Builder> change) {
+    ExaminedCluster node(String node, Consumer<Checkup.Builder> change) {
         change.accept(Objects.requireNonNull(told.get(node)));
         return this;
     }
 
-    Surveys all(Consumer<Checkup.Builder> change) {
+    ExaminedCluster all(Consumer<Checkup.Builder> change) {
         told.values().forEach(change);
         return this;
     }
 
     /** Changes a node's replica of us/0. */
-    Surveys replica(String node, Consumer<ReplicaCheckup.Builder> change) {
+    ExaminedCluster replica(String node, Consumer<ReplicaCheckup.Builder> change) {
         return node(node, checkup -> change.accept(checkup.getReplicasBuilder(0)));
     }
 
-    Surveys silent(String node) {
+    ExaminedCluster silent(String node) {
         told.remove(node);
         silent.put(node, "it does not answer");
         return this;
     }
 
     /** Begins a change of the members. */
-    Surveys changing() {
+    ExaminedCluster changing() {
         TopologyRecord.Builder record = topology.record().toBuilder();
         record.getChangeBuilder().setIsUnderWay(true).setDescription("switch us over to eu");
         topology = new Topology(record.build());
         return this;
     }
 
-    Survey survey() {
+    Checkups checkups() {
         Map<String, Checkup> built = new TreeMap<>();
         told.forEach((node, checkup) -> built.put(node, checkup.build()));
-        return new Survey(topology, built, silent);
+        return new Checkups(topology, built, silent);
     }
 }
