@@ -57,7 +57,7 @@ public final class Census {
         long begun = System.nanoTime();
         router.monitors().add(census);
         try {
-            Thread.sleep(time);
+            Thread.sleep(time); // commands are counted for this long
         } finally {
             router.monitors().remove(census);
         }

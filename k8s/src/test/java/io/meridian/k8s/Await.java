@@ -18,7 +18,7 @@ final class Await {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("waited in vain until " + what.call());
             }
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(PAUSE_MILLIS); // the conditions are about other processes, which can only be asked
         }
     }
 }

@@ -118,7 +118,7 @@ public final class ReplicaSource implements Source {
             if (waitedMillis > CATCH_UP_MILLIS) {
                 throw new IOException("the replica on this node does not catch up with a leader");
             }
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(PAUSE_MILLIS); // a replica tells nobody when it is fresh
             waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
         }
     }
@@ -145,7 +145,7 @@ public final class ReplicaSource implements Source {
         if (!replica.isServing()) {
             throw new IOException("the replica on this node has stopped, or receives a copy");
         }
-        Thread.sleep(PAUSE_MILLIS);
+        Thread.sleep(PAUSE_MILLIS); // a replica tells nobody when a walk over its state ends, or when it stops
     }
 
     private Saved withDigest(InputStream snapshot, long bytes, long snapshotIndex) throws IOException {

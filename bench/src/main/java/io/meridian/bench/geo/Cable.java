@@ -95,7 +95,7 @@ final class Cable implements AutoCloseable {
             Piece piece;
             do {
                 piece = underWay.take();
-                TimeUnit.NANOSECONDS.sleep(piece.dueNanos - System.nanoTime());
+                TimeUnit.NANOSECONDS.sleep(piece.dueNanos - System.nanoTime()); // the cable's delay
                 to.getOutputStream().write(piece.bytes);
             } while (piece.bytes.length > 0);
         } catch (IOException | InterruptedException ended) {

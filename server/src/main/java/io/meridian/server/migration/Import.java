@@ -287,7 +287,7 @@ public final class Import {
     /** Waits before something is tried again. */
     static void pause(long millis) {
         try {
-            Thread.sleep(millis);
+            Thread.sleep(millis); // the other side does not say when it is worth asking again
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw ImportException.interrupted();
