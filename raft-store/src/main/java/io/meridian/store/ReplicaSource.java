@@ -61,6 +61,12 @@ public final class ReplicaSource implements Source {
     }
 
     @Override
+    public long versionWith(long epoch) {
+        Membership wanted = replica.membership();
+        return wanted.epoch().getNumber() == epoch ? wanted.version() : 0;
+    }
+
+    @Override
     public long appliedIndex() {
         return replica.appliedIndex();
     }

@@ -5,6 +5,7 @@ import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.AllCommands;
+import io.meridian.proto.Epoch;
 import io.meridian.store.backup.BackupPolicy;
 import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.Goal;
@@ -95,6 +96,10 @@ final class ReplicaSourceTest {
                     .isEqualTo(first.value().toString());
             assertThat(digestOf(files, Goal.NEWEST))
                     .isEqualTo(cluster.leader().digest().value().toString());
+
+            cluster.want(List.of("a"), Epoch.getDefaultInstance());
+            assertThat(cluster.leader().source().versionWith(0)).isOne();
+            assertThat(cluster.leader().source().versionWith(1)).isZero();
         }
     }
 

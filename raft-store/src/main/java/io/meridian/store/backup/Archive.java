@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * where a group has gone on from an earlier index in another term. A history is therefore followed from its end
  * backwards: each position has one before it, whatever else came behind that.
  *
- * <p>Of two histories the one of the later epoch is the newer, whatever their terms: voters that a fail-over has left
- * behind may come to any.
+ * <p>Of two histories the newer one is that whose epoch the later version of the topology has, whatever their terms:
+ * voters that a fail-over has left behind may come to any.
  */
 final class Archive {
-    // By term: the last epoch in which a piece or a backup has ended in it.
-    private final Map<Long, Long> epochs = new HashMap<>();
+    // By term: the last version of the topology with an epoch in which a piece or a backup has ended in that term.
+    private final Map<Long, Long> versions = new HashMap<>();
     // By term, the newest first, and so within each term.
     private final NavigableMap<Long, List<Stretch>> stretches =
-            new TreeMap<>(Comparator.<Long>comparingLong(this::epochOf)
+            new TreeMap<>(Comparator.<Long>comparingLong(this::versionOf)
                     .thenComparing(Comparator.naturalOrder())
                     .reversed());
 
@@ -57,9 +58,14 @@ final class Archive {
     /** The entries of a stretch behind one index, up to another. */
     private record Span(Stretch stretch, long afterIndex, long lastIndex) {}
 
-    Archive(List<Piece> pieces, List<Backup> backups) {
-        pieces.forEach(piece -> epochs.merge(piece.last().term(), piece.epoch(), Math::max));
-        backups.forEach(backup -> epochs.merge(backup.position().term(), backup.epoch(), Math::max));
+    Archive(List<Piece> pieces, List<Backup> backups, List<EpochNote> notes) {
+        Map<Long, Long> byEpoch = new HashMap<>();
+        notes.forEach(note -> byEpoch.merge(note.epoch(), note.version(), Math::max));
+        // An epoch's number is the first version that has it.
+        LongUnaryOperator lastVersion = epoch -> byEpoch.getOrDefault(epoch, epoch);
+        pieces.forEach(piece -> versions.merge(piece.last().term(), lastVersion.applyAsLong(piece.epoch()), Math::max));
+        backups.forEach(
+                backup -> versions.merge(backup.position().term(), lastVersion.applyAsLong(backup.epoch()), Math::max));
         List<Piece> sorted = new ArrayList<>(pieces);
         sorted.sort(Comparator.comparingLong(piece -> piece.after().index()));
         for (Piece piece : sorted) {
@@ -76,14 +82,14 @@ final class Archive {
         }
     }
 
-    long epochOf(long term) {
-        return epochs.getOrDefault(term, 0L);
+    long versionOf(long term) {
+        return versions.getOrDefault(term, 0L);
     }
 
     /** Whether a position is of a newer history than another, or later in the same. */
     boolean isNewer(Position one, Position other) {
-        int byEpoch = Long.compare(epochOf(one.term()), epochOf(other.term()));
-        return byEpoch == 0 ? one.compareTo(other) > 0 : byEpoch > 0;
+        int byVersion = Long.compare(versionOf(one.term()), versionOf(other.term()));
+        return byVersion == 0 ? one.compareTo(other) > 0 : byVersion > 0;
     }
 
     boolean isEmpty() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import io.meridian.engine.Bytes;
 import io.meridian.store.log.LogRecord;
 import java.io.IOException;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ final class Archiver {
     // A backup at this index or a later one makes use of all that is archived from now on; 0 where one is there.
     private long wantedBackupIndex = Long.MAX_VALUE;
     private long archivedMillis;
+    private long notedVersion;
     private boolean wasCutOff;
 
     /** Where the archive ends, and the entries that have been read behind that. */
@@ -76,6 +78,7 @@ final class Archiver {
     void advance(boolean sendsAll) throws IOException {
         Cursor at = cursor == null ? resume() : cursor;
         cursor = at;
+        noteEpoch();
         long seenMillis = source.calendarMillis() - source.stalenessMillis();
         long applied = source.appliedIndex();
         for (long index = at.read.index() + 1; index <= applied; index++) {
@@ -98,6 +101,16 @@ final class Archiver {
         }
         if (at.read.equals(at.archived)) {
             archivedMillis = Math.max(archivedMillis, seenMillis);
+        }
+    }
+
+    /** Notes each new version of the topology, also while nobody writes: it may have undone a fail-over. */
+    private void noteEpoch() throws IOException {
+        long epoch = source.epoch();
+        long version = source.versionWith(epoch);
+        if (version > Math.max(epoch, notedVersion)) {
+            files.put(new EpochNote(source.incarnation(), epoch, version).name(), Bytes.EMPTY);
+            notedVersion = version;
         }
     }
 

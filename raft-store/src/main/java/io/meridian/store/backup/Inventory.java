@@ -19,6 +19,7 @@ public final class Inventory {
     private final List<Backup> backups = new ArrayList<>();
     private final Map<String, String> damaged = new TreeMap<>();
     private final Map<Long, List<Piece>> pieces = new HashMap<>();
+    private final Map<Long, List<EpochNote>> notes = new HashMap<>();
     private final Map<Long, Archive> archives = new HashMap<>();
     // By incarnation: the time of its last backup or entry.
     private final Map<Long, Long> lastMillis = new HashMap<>();
@@ -42,8 +43,11 @@ public final class Inventory {
         for (String name : files.list("")) {
             Matcher piece = Piece.NAME.matcher(name);
             Matcher backup = Backup.NAME.matcher(name);
+            Matcher note = EpochNote.NAME.matcher(name);
             if (piece.matches()) {
                 found.add(name, Piece.of(piece));
+            } else if (note.matches()) {
+                found.add(name, EpochNote.of(note));
             } else if (backup.matches()) {
                 ofBackups
                         .computeIfAbsent(Backup.Names.of(backup), _ -> new HashSet<>())
@@ -63,6 +67,15 @@ public final class Inventory {
             lastMillis.merge(piece.incarnation(), piece.lastMillis(), Math::max);
         } else {
             leftovers.put(name, piece.lastMillis());
+        }
+    }
+
+    private void add(String name, EpochNote note) {
+        if (name.equals(note.name())) {
+            notes.computeIfAbsent(note.incarnation(), _ -> new ArrayList<>()).add(note);
+            lastMillis.putIfAbsent(note.incarnation(), 0L);
+        } else {
+            leftovers.put(name, 0L);
         }
     }
 
@@ -136,7 +149,7 @@ public final class Inventory {
                 .max(Comparator.comparingLong(
                                 (Reach reach) -> lastMillis(reach.backup().incarnation()))
                         .thenComparingLong(reach -> archive(reach.backup().incarnation())
-                                .epochOf(reach.end().term()))
+                                .versionOf(reach.end().term()))
                         .thenComparing(Reach::end)
                         .thenComparing(reach -> reach.backup().position())
                         .thenComparingLong(reach -> reach.backup().millis()));
@@ -162,8 +175,13 @@ public final class Inventory {
         return pieces.getOrDefault(incarnation, List.of());
     }
 
+    List<EpochNote> notes(long incarnation) {
+        return notes.getOrDefault(incarnation, List.of());
+    }
+
     Archive archive(long incarnation) {
-        return archives.computeIfAbsent(incarnation, _ -> new Archive(pieces(incarnation), backups(incarnation)));
+        return archives.computeIfAbsent(
+                incarnation, _ -> new Archive(pieces(incarnation), backups(incarnation), notes(incarnation)));
     }
 
     /** Files of backups that are damaged or not finished, and of writes that were broken off; each with its time. */

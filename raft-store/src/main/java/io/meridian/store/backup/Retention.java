@@ -3,6 +3,7 @@ package io.meridian.store.backup;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,8 +25,17 @@ final class Retention {
                                 && reach.backup().millis() <= horizon)
                         .map(Inventory.Reach::backup);
                 delete(files, found, incarnation, horizon, first);
+                List<EpochNote> notes = found.notes(incarnation);
+                for (EpochNote note : notes) {
+                    if (notes.stream().anyMatch(note::isOutdatedBy)) {
+                        files.delete(note.name());
+                    }
+                }
             } else if (found.lastMillis(incarnation) <= horizon) {
                 delete(files, found, incarnation, horizon, Optional.empty());
+                for (EpochNote note : found.notes(incarnation)) {
+                    files.delete(note.name());
+                }
             }
         }
         for (Map.Entry<String, Long> leftover : found.leftovers().entrySet()) {

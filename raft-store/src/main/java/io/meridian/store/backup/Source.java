@@ -16,6 +16,9 @@ public interface Source {
     /** The number of the group's epoch that the log belongs to; it rises with each fail-over. */
     long epoch();
 
+    /** The version of the topology that the replica goes by, if that has the group in this epoch; else 0. */
+    long versionWith(long epoch);
+
     long appliedIndex();
 
     /** The date and time that the group goes by. */

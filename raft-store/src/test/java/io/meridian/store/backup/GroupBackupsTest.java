@@ -308,6 +308,42 @@ final class GroupBackupsTest {
     }
 
     @Test
+    void aFailOverThatAHigherVersionHasUndoneIsNotRestoredThoughNobodyHasWrittenSince() throws IOException {
+        history.follow(3);
+        Leader stays = new Leader(history);
+        History undone = history.upTo(history.appliedIndex());
+        stays.write(3);
+        undone.beginEpoch(5, 30);
+        Leader beyondCut = new Leader(undone);
+        undone.follow(6);
+        beyondCut.write(9);
+        var _ = beyondCut.backups.backUp(undone, Headway.NONE);
+        recovers(Goal.NEWEST, undone, undone.appliedIndex());
+
+        // This side fails the other one's group over.
+        history.follow(1_000_000);
+        stays.work();
+
+        long early = history.appliedIndex();
+        recovers(Goal.NEWEST, history, early);
+
+        // The next leader has not heard of the last version yet.
+        History next = history.upTo(early);
+        next.elect(11);
+        next.follow(3);
+        Leader leader = new Leader(next);
+        leader.write(2);
+        recovers(Goal.NEWEST, next, next.appliedIndex());
+
+        next.pass(Duration.ofDays(3));
+        leader.work();
+        recovers(Goal.ofIndex(early), next, early);
+        recovers(Goal.NEWEST, next, next.appliedIndex());
+        assertThat(Inventory.read(files).notes(1))
+                .containsExactlyInAnyOrder(new EpochNote(1, 0, 1_000_000), new EpochNote(1, 5, 6));
+    }
+
+    @Test
     void anEarlierIncarnationIsNotTakenForTheNewestWhereALaterOneHasNoWholeBackup() throws IOException {
         new Leader(history).write(2);
         History anew = new History(2, SEED);
@@ -470,6 +506,7 @@ final class GroupBackupsTest {
 
     @Test
     void anEarlierIncarnationIsFoundByTimeAndGoesOnceAllOfItIsOlderThanWhatIsKept() throws IOException {
+        history.follow(1);
         new Leader(history).write(20);
         History anew = new History(2, SEED);
         anew.pass(Duration.ofHours(1));

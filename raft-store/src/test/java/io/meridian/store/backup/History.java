@@ -35,6 +35,7 @@ final class History implements Source {
     private final Random chance;
     private long term = 10;
     private long epoch;
+    private long version;
     private long nowMillis = BEGIN_MILLIS;
     private long firstIndex = 1;
     private int saves;
@@ -72,7 +73,13 @@ final class History implements Source {
     /** Goes on from this log after a fail-over. */
     void beginEpoch(long number, long newTerm) {
         epoch = number;
+        version = number;
         elect(newTerm);
+    }
+
+    /** Goes by a later version of the topology, which leaves the group in its epoch. */
+    void follow(long newVersion) {
+        version = newVersion;
     }
 
     /** Writes what goes by chance, by time, and by all that came before. */
@@ -152,6 +159,11 @@ final class History implements Source {
     @Override
     public long epoch() {
         return epoch;
+    }
+
+    @Override
+    public long versionWith(long asked) {
+        return asked == epoch ? version : 0;
     }
 
     @Override
