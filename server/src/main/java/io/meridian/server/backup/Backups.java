@@ -76,6 +76,10 @@ public final class Backups implements AutoCloseable {
         orders.add("backup", Order.Right.OPERATE, new BackupOrder(store, backups::of, backups.backupThread));
         orders.add("backups", Order.Right.READ, new BackupListing(backups.target, config.cluster()));
         doctor.check("backups", backups::findings);
+        PlaceMarks marks =
+                new PlaceMarks(backups.target, config.cluster(), config.node().name());
+        doctor.check("the place for backups", marks);
+        doctor.tellBackupPlace(marks::last);
         backups.watch.start();
         return backups;
     }
@@ -84,12 +88,7 @@ public final class Backups implements AutoCloseable {
         List<Finding> found = new ArrayList<>();
         groups.forEach((replica, backups) -> {
             for (String trouble : backups.troubles(System.nanoTime())) {
-                found.add(new Finding(
-                                Finding.Severity.WARNING,
-                                "backup-fails",
-                                trouble,
-                                "See that this node reaches the place for backups, may write there, and finds room.")
-                        .inGroup(replica.group()));
+                found.add(PlaceMarks.failure(trouble).inGroup(replica.group()));
             }
         });
         return found;

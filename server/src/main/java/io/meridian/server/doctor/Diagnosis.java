@@ -40,6 +40,7 @@ final class Diagnosis {
                 }
             }
         }
+        BackupPlaces.finding(checkups.told()).ifPresent(all::add);
         if (checkups.versions().size() > 1) {
             all.add(mixed(checkups));
         }

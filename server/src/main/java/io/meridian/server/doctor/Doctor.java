@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.meridian.proto.BackupPlace;
 import io.meridian.proto.Checkup;
 import io.meridian.proto.CheckupRequest;
 import io.meridian.proto.DoctorPeerGrpc;
@@ -49,6 +50,8 @@ public final class Doctor {
     private final Semaphore examinations = new Semaphore(EXAMINATIONS_MAX);
     // Null while the node starts or stops.
     private volatile @Nullable Vitals attended;
+    // Null where no backups are made.
+    private volatile @Nullable Supplier<BackupPlace> backupPlace;
 
     public Doctor(String self, String version) {
         this.self = self;
@@ -62,6 +65,11 @@ public final class Doctor {
      */
     public void check(String name, Check check) {
         checks.add(name, check);
+    }
+
+    /** Has checkups tell where this node keeps backups; the supplier is asked after the checks, and must not block. */
+    public void tellBackupPlace(Supplier<BackupPlace> place) {
+        backupPlace = place;
     }
 
     /** Adds the orders, and answers other nodes, until what is returned is closed. */
@@ -130,6 +138,10 @@ public final class Doctor {
         Checkup.Builder checkup = Checkup.newBuilder();
         if (request.getWithFindings()) {
             checks.findings(CHECKS).forEach(found -> checkup.addFindings(found.toWire()));
+            Supplier<BackupPlace> place = backupPlace;
+            if (place != null) {
+                checkup.setBackupPlace(place.get());
+            }
         }
         for (Replica replica : vitals.store().replicas()) {
             ReplicaStatus status = replica.status();

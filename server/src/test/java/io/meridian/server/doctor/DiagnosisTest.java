@@ -3,6 +3,7 @@ package io.meridian.server.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.proto.BackupPlace;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.doctor.Finding.Severity;
@@ -82,6 +83,29 @@ final class DiagnosisTest {
                         .getFirst()
                         .problem())
                 .isEqualTo("1.0 on eu-1, us-1, us-3; 1.1 on us-2");
+    }
+
+    @Test
+    void nodesShareAPlaceForBackupsWhereOneHasSeenTheMarkOfTheOther() {
+        cluster.node("eu-1", node -> node.setBackupPlace(place("e", "e")))
+                .node("us-1", node -> node.setBackupPlace(place("u", "e", "u")))
+                .node("us-2", node -> node.setBackupPlace(place("")))
+                .node("us-3", node -> node.setBackupPlace(place("")));
+        assertThat(wrong(cluster)).isEmpty();
+
+        cluster.node("us-2", node -> node.setBackupPlace(place("v", "v")))
+                .node("us-3", node -> node.clearBackupPlace());
+
+        assertThat(Diagnosis.findings(cluster.checkups()).getFirst().problem())
+                .endsWith(": /saved of eu-1, us-1; /saved of us-2; none on us-3");
+    }
+
+    private static BackupPlace place(String mark, String... seen) {
+        return BackupPlace.newBuilder()
+                .setName("/saved")
+                .setMark(mark)
+                .addAllSeen(List.of(seen))
+                .build();
     }
 
     @Test
