@@ -10,6 +10,7 @@ import io.meridian.store.timer.CoarseTimer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It begins straight, and goes through the relay once an empty parcel has come back that way in time. When the relay
  * fails it or is slow, all calls that went there fail, and the route is straight again: Raft repeats what is missing.
+ * A learner that falls far behind the others leaves the common way, also if it is the relay. One that a relay fails
+ * twice, while that feeds nobody else, takes its place.
  */
 final class LearnerRoute implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LearnerRoute.class);
@@ -52,6 +55,8 @@ final class LearnerRoute implements AutoCloseable {
     // All of these are guarded by the monitor.
     private final SequencedSet<Call> throughRelay = new LinkedHashSet<>();
     private @Nullable Detour detour;
+    // The region's relay, if that has answered and yet not reached this node the last time.
+    private @Nullable ParcelFeed failedRelay;
     private long unansweredBytes;
     private long lastNumber;
     private long answeredNanos = System.nanoTime();
@@ -124,7 +129,7 @@ final class LearnerRoute implements AutoCloseable {
                 begin(new Call(feed(), bytes, caller), label().setNumber(++lastNumber), shipment, timeoutMillis);
             }
         } finally {
-            fail(givenUp, "its relay has changed");
+            fail(givenUp, "its route has changed");
         }
     }
 
@@ -177,7 +182,16 @@ final class LearnerRoute implements AutoCloseable {
         if (detour != null && !detour.relay.equals(relay)) {
             givenUp.addAll(goStraight("the region's relay has changed"));
         }
+        if (!Objects.equals(failedRelay, relay)) {
+            failedRelay = null;
+        }
         // A learner that is far behind shares nothing with the others, and would only be in their way.
+        if (region != null && relay != null && next.head().getEntriesCount() > 0 && relay.isPast(next.nameOf(0))) {
+            region.relay.compareAndSet(straight, null);
+            nextTrialNanos = System.nanoTime() + PAUSE_NANOS;
+            mayRelayNanos = nextTrialNanos;
+            givenUp.addAll(goStraight("it is far behind the others"));
+        }
         if (detour == null
                 && region != null
                 && relay != null
@@ -228,6 +242,7 @@ final class LearnerRoute implements AutoCloseable {
         answeredNanos = System.nanoTime();
         if (detour != null && !detour.isProven) {
             detour.isProven = true;
+            failedRelay = null;
             detour.region.relayed.incrementAndGet();
             LOG.info(
                     "{}: entries for {} go through {}",
@@ -294,11 +309,23 @@ final class LearnerRoute implements AutoCloseable {
     }
 
     private List<Call> giveUpRelay(String reason, boolean isRelaysFault) {
-        if (detour != null && isRelaysFault) {
-            detour.region.relay.compareAndSet(detour.relay, null);
-        }
+        Detour left = detour;
         nextTrialNanos = System.nanoTime() + PAUSE_NANOS;
-        return goStraight(reason);
+        List<Call> ended = goStraight(reason);
+        if (left == null) {
+            return ended;
+        }
+        if (isRelaysFault) {
+            left.region.relay.compareAndSet(left.relay, null);
+        } else if (left.relay.equals(failedRelay)
+                && left.region.relayed.get() == 0
+                && System.nanoTime() - mayRelayNanos >= 0) {
+            // The others have had a whole pause to try it too, so it is the relay that is cut off.
+            left.region.relay.compareAndSet(left.relay, straight);
+        } else {
+            failedRelay = left.relay;
+        }
+        return ended;
     }
 
     /** Returns the calls that this has ended, to be failed outside of the monitor. */

@@ -37,9 +37,14 @@ final class ParcelFeed implements AutoCloseable {
 
     /** @param link for entries */
     ParcelFeed(PeerLink link, PeerRegions regions) {
+        this(link, regions, TransportThreads.single("meridian-wan-" + link.peer()));
+    }
+
+    /** @param thread works in order; it is shut down with this */
+    ParcelFeed(PeerLink link, PeerRegions regions, ExecutorService thread) {
         this.link = link;
         this.regions = regions;
-        this.thread = TransportThreads.single("meridian-wan-" + link.peer());
+        this.thread = thread;
     }
 
     PeerLink link() {
@@ -53,6 +58,11 @@ final class ParcelFeed implements AutoCloseable {
 
     boolean isShelved(Shipment.EntryName name) {
         return packer.isShelved(name);
+    }
+
+    /** See {@link ParcelPacker#isPast}. */
+    boolean isPast(Shipment.EntryName name) {
+        return packer.isPast(name);
     }
 
     /**

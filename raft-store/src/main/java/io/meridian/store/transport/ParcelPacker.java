@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Fills the parcels of one stream, and decides what the {@link ParcelShelf} at its other end keeps: an entry that is
- * there is sent as its number. It holds no entry itself. For one thread, except {@link #isShelved}.
+ * there is sent as its number. It holds no entry itself. For one thread, except {@link #isShelved}
+ * and {@link #isPast}.
  */
 final class ParcelPacker {
     private record Shelved(Shipment.EntryName name, long number, int bytes) {}
@@ -19,6 +20,8 @@ final class ParcelPacker {
     private final long shelfBytes;
     private final Map<Shipment.EntryName, Shelved> byName = new ConcurrentHashMap<>();
     private final Deque<Shelved> oldestFirst = new ArrayDeque<>();
+    // By replica: the last entry of its log that had to make room.
+    private final Map<Long, Shipment.EntryName> lastDropped = new ConcurrentHashMap<>();
     private long bytes;
     private long nextNumber = 1;
 
@@ -29,6 +32,12 @@ final class ParcelPacker {
 
     boolean isShelved(Shipment.EntryName name) {
         return byName.containsKey(name);
+    }
+
+    /** Whether this entry, or a later one, had to make room: a learner that needs it is a shelf behind. */
+    boolean isPast(Shipment.EntryName name) {
+        Shipment.EntryName dropped = lastDropped.get(name.replica());
+        return dropped != null && !name.isBeyond(dropped);
     }
 
     /** @param mayShelve whether other learners may want these entries from the same node */
@@ -49,6 +58,7 @@ final class ParcelPacker {
         while (bytes > shelfBytes || oldestFirst.size() > ParcelShelf.ENTRIES_MAX) {
             Shelved oldest = oldestFirst.remove();
             byName.remove(oldest.name());
+            lastDropped.merge(oldest.name().replica(), oldest.name(), (had, now) -> now.isBeyond(had) ? now : had);
             bytes -= oldest.bytes();
         }
         parcel.setKeepFrom(
@@ -82,6 +92,7 @@ final class ParcelPacker {
      */
     long beginAnew() {
         byName.clear();
+        lastDropped.clear();
         oldestFirst.clear();
         bytes = 0;
         return nextNumber;

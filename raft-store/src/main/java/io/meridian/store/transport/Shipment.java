@@ -13,7 +13,12 @@ import com.google.protobuf.ByteString;
  */
 record Shipment(long replica, AppendEntriesRequest head, ByteString data) {
     /** Names one entry. A leader never replaces an entry during its term, so equal names mean equal bytes. */
-    record EntryName(long replica, long leaderTerm, long index) {}
+    record EntryName(long replica, long leaderTerm, long index) {
+        /** Whether it is of a later term than another entry of the same replica, or later in the same. */
+        boolean isBeyond(EntryName other) {
+            return leaderTerm == other.leaderTerm ? index > other.index : leaderTerm > other.leaderTerm;
+        }
+    }
 
     static Shipment of(long replica, AppendEntriesRequest request) {
         ByteString data = request.getData();

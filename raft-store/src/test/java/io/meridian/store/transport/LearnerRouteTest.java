@@ -3,12 +3,16 @@ package io.meridian.store.transport;
 
 import static io.meridian.store.transport.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -32,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.Test;
 final class LearnerRouteTest {
     private final TransportThreads threads = TransportThreads.start(2);
     private final PeerAddresses addresses = new PeerAddresses();
+    private final PeerAddresses knownToX = new PeerAddresses();
     private final Map<String, TestPeers> nodes = new HashMap<>();
     private final Learner x = new Learner();
     private final Learner y = new Learner();
@@ -94,9 +100,10 @@ final class LearnerRouteTest {
     }
 
     private PeerTransport start(String node) throws IOException {
-        TestPeers started = TestPeers.start("test", node, addresses, threads);
+        TestPeers started = TestPeers.start("test", node, node.equals("x") ? knownToX : addresses, threads);
         nodes.put(node, started);
         addresses.put(node, "127.0.0.1", started.port());
+        knownToX.put(node, "127.0.0.1", started.port());
         return started.transport();
     }
 
@@ -148,6 +155,92 @@ final class LearnerRouteTest {
         assertThat(send("y", next("y")).join()).isInstanceOf(AppendEntriesResponse.class);
         assertThat(far.relayedNodes()).isOne();
         assertThat(own).isNotDone();
+    }
+
+    @Test
+    void aRelayThatReachesNoNeighbourIsReplaced() {
+        knownToX.remove("y");
+
+        eventually("x is fed through y", () -> {
+            send("x", next("x")).join();
+            send("y", next("y")).join();
+            return relay().equals("y") && far.relayedNodes() == 1;
+        });
+    }
+
+    @Test
+    void aLearnerThatFallsFarBehindIsFedStraightUntilItHasCaughtUp() {
+        AppendEntriesRequest old = next("y");
+        overflowShelf();
+
+        assertThat(send("y", old).join()).isEqualTo(answerTo(old));
+
+        assertThat(far.relayedNodes()).isZero();
+        assertThat(relay()).isEqualTo("x");
+        eventually("y is fed through x again", () -> {
+            send("y", next("y")).join();
+            return far.relayedNodes() == 1;
+        });
+    }
+
+    @Test
+    void aRelayThatFallsFarBehindLeavesItsPlaceToAnother() {
+        AppendEntriesRequest old = next("x");
+        overflowShelf();
+
+        assertThat(send("x", old).join()).isEqualTo(answerTo(old));
+        send("y", next("y")).join();
+
+        assertThat(relay()).isEqualTo("y");
+    }
+
+    /** Sends the relay more entries than it keeps. */
+    private void overflowShelf() {
+        int count = ParcelShelf.ENTRIES_MAX + 10;
+        AppendEntriesRequest.Builder request = next("x").toBuilder().clearEntries();
+        for (int i = 0; i < count; i++) {
+            request.addEntriesBuilder()
+                    .setTerm(1)
+                    .setType(EntryType.ENTRY_TYPE_DATA)
+                    .setDataLen(1);
+        }
+        lastIndex += count;
+        assertThat(send(
+                                "x",
+                                request.setData(ByteString.copyFrom(new byte[count]))
+                                        .build())
+                        .join())
+                .isInstanceOf(AppendEntriesResponse.class);
+    }
+
+    private String relay() {
+        ParcelFeed relay = far.relay.get();
+        return relay == null ? "" : relay.link().peer();
+    }
+
+    /** Raft repeats a call that has failed, but not one that has thrown an error. */
+    @Test
+    void aParcelIsRefusedWhileNoThreadCanBeStartedAndTakenLater() throws Exception {
+        AtomicBoolean isExhausted = new AtomicBoolean(true);
+        ExecutorService thread = Executors.newFixedThreadPool(1, task -> {
+            if (isExhausted.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return Thread.ofPlatform().daemon().unstarted(task);
+        });
+        CompletableFuture<Object> outcome = new CompletableFuture<>();
+        InvokeCallback callback = (reply, error) -> outcome.complete(error == null ? reply : error);
+        Parcel.Builder trial = Parcel.newBuilder().setTarget("x");
+        try (ParcelFeed feed =
+                new ParcelFeed(Objects.requireNonNull(far.relay.get()).link(), leader.regions(), thread)) {
+            assertThatThrownBy(() -> feed.add(trial, null, callback, 20_000)).isInstanceOf(RemotingException.class);
+            assertThat(outcome).isNotDone();
+
+            isExhausted.set(false);
+            feed.add(trial, null, callback, 20_000);
+
+            assertThat(outcome.get(20, TimeUnit.SECONDS)).isEqualTo(ParcelReceipt.getDefaultInstance());
+        }
     }
 
     @Test
