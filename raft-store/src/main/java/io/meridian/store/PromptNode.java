@@ -10,13 +10,21 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.alipay.sofa.jraft.util.Utils;
+import io.meridian.store.timer.CoarseTimer;
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's node, but one that answers soon or not at all, so that threads which many replicas share can ask it.
@@ -25,12 +33,20 @@ import org.jspecify.annotations.Nullable;
  * methods below then throw an IllegalStateException after a tenth of a second, as they do once the node is closed.
  */
 class PromptNode extends NodeImpl {
+    private static final Logger LOG = LoggerFactory.getLogger(PromptNode.class);
     private static final long PATIENCE_MILLIS = 100;
 
     /** JRaft gives nobody its log manager, and itself cuts the log at the newest snapshot only while nothing is new. */
     private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
 
     private static final VarHandle ELECTION_TIMER = field("electionTimer", RepeatedTimer.class);
+    private static final VarHandle LEADER_HEARD_MILLIS = field("lastLeaderTimestamp", long.class);
+
+    /** What the election timer runs: it asks for pre-votes, unless a leader was heard within the timeout. */
+    private static final MethodHandle ELECTION_TIMEOUT = method("handleElectionTimeout");
+
+    // When the leader was last heard before the last silence that was given an alarm.
+    private final AtomicLong watchedMillis = new AtomicLong(Long.MIN_VALUE);
 
     // Whether the last one who asked has waited in vain: the next ones do not wait.
     private volatile boolean isStuck;
@@ -54,6 +70,15 @@ class PromptNode extends NodeImpl {
         }
     }
 
+    private static MethodHandle method(String name) {
+        try {
+            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
+                    .findVirtual(NodeImpl.class, name, MethodType.methodType(void.class));
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of JRaft has no " + name, changed);
+        }
+    }
+
     /** Has the node use this log manager; to be called while it starts, see {@link RaftStorage#beforeLogOpens}. */
     void logManager(LogManager own) {
         if (LOG_MANAGER.getAndSet(this, own) == null) {
@@ -64,12 +89,43 @@ class PromptNode extends NodeImpl {
     /**
      * Lets the replica stand for election, as a voter must; does nothing where it may already. JRaft decides that only
      * when the term changes: a learner that became a voter within a term would wait for a dead leader for ever.
+     * To be called several times within an election timeout.
      */
     void startElectionTimer() {
         try (Held _ = hold(readLock)) {
             if (getNodeState() == State.STATE_FOLLOWER && ELECTION_TIMER.get(this) instanceof RepeatedTimer timer) {
                 timer.start();
+                watchSilence();
             }
+        }
+    }
+
+    /**
+     * Sets an alarm for the end of the election timeout, once half of it has passed in silence. JRaft's timer does not
+     * begin anew when the leader is heard: it looks once a timeout, and so notices a dead leader up to one more late.
+     */
+    private void watchSilence() {
+        long heardMillis = (long) LEADER_HEARD_MILLIS.getVolatile(this);
+        int timeoutMillis = getOptions().getElectionTimeoutMs();
+        long leftMillis = heardMillis + timeoutMillis - Utils.monotonicMs();
+        if (leftMillis <= timeoutMillis / 2 && watchedMillis.getAndSet(heardMillis) != heardMillis) {
+            // By chance, so that two voters seldom stand at once (Raft §5.2).
+            int delayMillis =
+                    ThreadLocalRandom.current().nextInt(getRaftOptions().getMaxElectionDelayMs());
+            var _ = CoarseTimer.runAfter(
+                    Math.max(0, leftMillis) + delayMillis,
+                    () -> CoarseTimer.workers().execute(() -> standIfSilentSince(heardMillis)));
+        }
+    }
+
+    /** May wait for the disk. */
+    private void standIfSilentSince(long heardMillis) {
+        try {
+            if ((long) LEADER_HEARD_MILLIS.getVolatile(this) == heardMillis) {
+                ELECTION_TIMEOUT.invokeExact((NodeImpl) this);
+            }
+        } catch (Throwable failed) { // a handle may throw anything
+            LOG.error("group {}: the election is left to JRaft's timer", getGroupId(), failed);
         }
     }
 

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static io.meridian.store.Eventually.eventually;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.util.RepeatedTimer;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ElectionTest {
+    private static final int HOUR_MILLIS = 3_600_000;
+
+    @Test
+    void aDeadLeaderIsNoticedWithoutWaitingForTheNextLookOfJraft(@TempDir Path directory) throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            String leader = cluster.leaderName();
+            Field timer = NodeImpl.class.getDeclaredField("electionTimer");
+            timer.setAccessible(true);
+            for (Replica replica : cluster.replicas()) {
+                ((RepeatedTimer) timer.get(replica.raft())).reset(HOUR_MILLIS);
+            }
+
+            cluster.crash(leader);
+
+            eventually(
+                    "both voters have given the leader up",
+                    () -> cluster.replicas().stream()
+                            .noneMatch(replica -> replica.leader().orElse("").equals(leader)));
+        }
+    }
+}
