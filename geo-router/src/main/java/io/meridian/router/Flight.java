@@ -32,6 +32,8 @@ final class Flight {
     List<SessionTraces.Open> traces;
 
     final long deadlineNanos;
+    // Until when the answer to its last sending is waited for, also beyond the deadline.
+    long answerDueNanos;
     String sentTo = "";
     // The number of the last sending or answer: an answer that carries an older one is not listened to.
     int ticket;
@@ -48,6 +50,7 @@ final class Flight {
     Flight(Bundle bundle, long deadlineNanos) {
         this.bundle = bundle;
         this.deadlineNanos = deadlineNanos;
+        this.answerDueNanos = deadlineNanos;
     }
 
     boolean isRead(int place) {

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private static final long RETRY_MILLIS = 20;
     private static final long TICK_MILLIS = 100;
+    /** How long a refusal may take to come back: some round trips between any two regions. */
+    private static final long ANSWER_NANOS = 1_000_000_000;
 
     private final Router router;
     private final Lane lane;
@@ -430,6 +432,12 @@ final class Outbox {
         if (leader.isEmpty()) {
             return;
         }
+        // The last first: the way may open meanwhile, and none must go there without those before it.
+        for (Flight flight : flights.reversed()) {
+            if (!flight.sentTo.equals(leader)) {
+                takeBack(flight);
+            }
+        }
         for (Flight flight : flights) {
             if (flight.underWay && !flight.sentTo.equals(leader)) {
                 flight.ticket++;
@@ -439,6 +447,18 @@ final class Outbox {
             }
         }
         resendIfQuiet();
+    }
+
+    /** Ends a bundle's sending where it has not left this node yet. */
+    private void takeBack(Flight flight) {
+        if (flight.underWay
+                && !flight.sentTo.equals(router.self())
+                && router.peers().takeBack(flight.sentTo, route.name(), flight.bundle)) {
+            flight.ticket++;
+            flight.underWay = false;
+            flight.reason = flight.sentTo + " cannot be reached";
+            broken = true;
+        }
     }
 
     private void mayBeApplied(Flight flight) {
@@ -453,6 +473,8 @@ final class Outbox {
         if (isAnyUnderWay()) {
             return;
         }
+        long now = router.nanos();
+        expireOverdue(now);
         broken = false;
         attempt++;
         for (Flight flight : List.copyOf(flights)) {
@@ -460,6 +482,7 @@ final class Outbox {
                 return;
             }
             if (!flight.isAnswered) {
+                flight.answerDueNanos = now + ANSWER_NANOS;
                 send(flight);
             }
         }
@@ -475,19 +498,28 @@ final class Outbox {
     }
 
     private void tick() {
-        long now = router.nanos();
-        for (Flight flight : List.copyOf(flights)) {
-            if (now - flight.deadlineNanos >= 0 && !flight.isAnswered) {
-                expire(flight);
-            }
-        }
+        expireOverdue(router.nanos());
         ticking = !flights.isEmpty();
         if (ticking) {
             lane.schedule(this::tick, TICK_MILLIS);
         }
-        // Send again only after all expired bundles are removed. One sent again before would look under way, and its
-        // client would be told UNKNOWN.
         resendIfQuiet();
+    }
+
+    /**
+     * Gives up, in their order, the bundles whose time is over. One that was surely not applied so far, and has only
+     * just been sent again, gets its answer first: a refusal spares its clients the doubt.
+     */
+    private void expireOverdue(long now) {
+        for (Flight flight : List.copyOf(flights)) {
+            if (now - flight.deadlineNanos >= 0 && !flight.isAnswered) {
+                takeBack(flight);
+                if (flight.underWay && !flight.maybeApplied && now - flight.answerDueNanos < 0) {
+                    return;
+                }
+                expire(flight);
+            }
+        }
     }
 
     private void expire(Flight flight) {

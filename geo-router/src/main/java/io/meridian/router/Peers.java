@@ -15,6 +15,16 @@ public interface Peers {
      */
     void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion);
 
+    /**
+     * Takes back a bundle that was submitted and has not left this node, as while a connection is being made: it is
+     * never sent, nor completed. Later bundles still go, so the caller must not send this one again behind them.
+     *
+     * @return false where it may have left
+     */
+    default boolean takeBack(String node, String group, Bundle bundle) {
+        return false;
+    }
+
     /** Has a read run by the replica of another node: the leader. */
     void read(String node, ForwardedRead read, Replica.ReadCompletion completion);
 

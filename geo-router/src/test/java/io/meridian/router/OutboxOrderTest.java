@@ -117,6 +117,47 @@ class OutboxOrderTest {
         assertThat(replies.toString()).doesNotContain("UNKNOWN");
     }
 
+    @Test
+    void aWriteThatIsRefusedEachTimeIsNotUnknownThoughItsTimeEndsDuringATry() {
+        sendAgainJustBeforeTheDeadline();
+
+        fail(1, Bundle.Outcome.NOT_APPLIED);
+
+        assertThat(replies).singleElement().asString().contains("CLUSTERDOWN", "nothing was applied");
+        assertThat(peers.sent).hasSize(2);
+    }
+
+    @Test
+    void aLastTryThatIsNotAnsweredWithinASecondIsUnknown() {
+        sendAgainJustBeforeTheDeadline();
+
+        time.pass(800);
+
+        assertThat(replies).singleElement().asString().contains("UNKNOWN");
+    }
+
+    private void sendAgainJustBeforeTheDeadline() {
+        replica.follow("us-1");
+        write("1");
+        time.pass(59_950);
+        fail(0, Bundle.Outcome.NOT_APPLIED);
+        time.pass(300);
+    }
+
+    @Test
+    void aWriteThatHasWaitedForAConnectionAllItsTimeIsNotUnknown() {
+        peers.isConnecting = true;
+        replica.follow("us-1");
+        write("1");
+        time.pass(1_000);
+        replica.follow("us-2");
+
+        time.pass(59_000);
+
+        assertThat(peers.sent).containsExactly("us-1: 1 attempt 0", "us-2: 1 attempt 1");
+        assertThat(replies).singleElement().asString().contains("CLUSTERDOWN", "nothing was applied");
+    }
+
     /**
      * The session has seen entry 10, by its token; a node that takes itself for the leader, and takes no writes, is at
      * 5.
@@ -327,6 +368,12 @@ class OutboxOrderTest {
         private final List<String> sent = new ArrayList<>();
         private final List<ForwardCompletion> completions = new ArrayList<>();
         private boolean isBroken;
+        private boolean isConnecting;
+
+        @Override
+        public boolean takeBack(String node, String group, Bundle bundle) {
+            return isConnecting;
+        }
 
         @Override
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {

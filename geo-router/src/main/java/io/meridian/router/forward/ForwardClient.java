@@ -48,6 +48,11 @@ public final class ForwardClient implements Peers, AutoCloseable {
     }
 
     @Override
+    public boolean takeBack(String node, String group, Bundle bundle) {
+        return link(node).takeBack(new Wire.Sender(group, bundle.origin()), bundle.sequence());
+    }
+
+    @Override
     public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
         ForwardRequest.Builder request = ForwardRequest.newBuilder()
                 .setRead(ReadRequest.newBuilder()

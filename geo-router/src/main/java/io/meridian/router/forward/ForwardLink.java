@@ -92,6 +92,7 @@ final class ForwardLink {
 
     static final class BundleCall extends Call {
         private final Wire.Sender sender;
+        private final long sequence;
         // A copy: the bundle's own attempt is raised when it is sent again, which may be before this sending has
         // failed.
         private final int attempt;
@@ -100,6 +101,7 @@ final class ForwardLink {
 
         BundleCall(String group, Bundle bundle, Peers.ForwardCompletion completion) {
             this.sender = new Wire.Sender(group, bundle.origin());
+            this.sequence = bundle.sequence();
             this.attempt = bundle.attempt();
             this.replies = bundle.size();
             this.completion = completion;
@@ -219,6 +221,23 @@ final class ForwardLink {
             call.failed(Outcome.NOT_APPLIED, refusal, "");
         }
         return id;
+    }
+
+    /** Forgets a bundle that waits for the welcome; false where there is no such one. */
+    boolean takeBack(Wire.Sender sender, long sequence) {
+        synchronized (lock) {
+            for (int i = 0; i < waiting.size(); i++) {
+                long id = waiting.get(i).getId();
+                Call call = calls.get(id);
+                if (call instanceof BundleCall bundle && bundle.sequence == sequence && bundle.sender.equals(sender)) {
+                    waiting.remove(i);
+                    calls.remove(id);
+                    bytes -= call.bytes;
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     long underWayBytes() {

@@ -2,7 +2,11 @@
 package io.meridian.router.forward;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.meridian.engine.Args;
@@ -40,6 +44,9 @@ final class ForwardPair implements AutoCloseable {
     /** Runs the other node's reads that had to wait. */
     volatile Executor readers = Runnable::run;
 
+    /** The other node welcomes no stream before this is complete. */
+    volatile CompletableFuture<Boolean> welcomes = CompletableFuture.completedFuture(true);
+
     private final Server server;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ForwardClient client;
@@ -65,6 +72,14 @@ final class ForwardPair implements AutoCloseable {
         };
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .maxInboundMessageSize(ForwardClient.MESSAGE_BYTES_MAX)
+                .intercept(new ServerInterceptor() {
+                    @Override
+                    public <Q, R> ServerCall.Listener<Q> interceptCall(
+                            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                        var _ = welcomes.join();
+                        return next.startCall(call, headers);
+                    }
+                })
                 .addService(new ForwardService(
                         replicas,
                         AllCommands.TABLE,
@@ -134,6 +149,10 @@ final class ForwardPair implements AutoCloseable {
             }
         });
         return fate.orTimeout(60, TimeUnit.SECONDS);
+    }
+
+    boolean takeBack(Bundle bundle) {
+        return client.takeBack("us-1", GROUP, bundle);
     }
 
     /** A linearizable read's reply; fails with the reason when it was refused. */

@@ -38,6 +38,27 @@ class ForwardTest {
         }
     }
 
+    @Test
+    void onlyABundleThatHasNotLeftIsTakenBackAndItNeverArrives() throws Exception {
+        try (ForwardPair pair = new ForwardPair()) {
+            pair.replica.mute = true;
+            pair.welcomes = new CompletableFuture<>();
+            Bundle first = ForwardPair.write(1, 0);
+            Bundle second = ForwardPair.write(2, 0);
+            CompletableFuture<Fate> fate = pair.submit(first);
+            var _ = pair.submit(second);
+
+            boolean isTakenBack = pair.takeBack(first);
+            pair.welcomes.complete(true);
+            pair.replica.awaitHanded(1);
+
+            assertThat(isTakenBack).isTrue();
+            assertThat(pair.replica.handed).extracting(Bundle::sequence).containsExactly(2L);
+            assertThat(pair.takeBack(second)).isFalse();
+            assertThat(fate).isNotDone();
+        }
+    }
+
     /** A process that hangs: its kernel goes on accepting connections. */
     @Test
     void aNodeThatSaysNothingIsGivenUp() throws Exception {

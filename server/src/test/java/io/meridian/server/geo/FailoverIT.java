@@ -156,8 +156,9 @@ final class FailoverIT {
                     "its age is told",
                     () -> far.run("GET k").equals("before")
                             && Long.parseLong(far.field("MERIDIAN LAST", "staleness-ms")) > 500);
-            awaitRefused(far, "SET k meanwhile");
-            awaitRefused(far, "MULTI", "SET k meanwhile", "EXEC");
+            assertThat(far.run("SET k meanwhile")).startsWith("-CLUSTERDOWN").contains("nothing was applied");
+            assertThat(far.pipeline(List.of("MULTI", "SET k meanwhile", "EXEC")).getLast())
+                    .startsWith("-CLUSTERDOWN");
             far.run("MERIDIAN CONSISTENCY linearizable");
             assertThat(far.run("GET k")).startsWith("-CLUSTERDOWN");
             try (Client own = Client.open("eu", cluster.resp("eu-1"), 2, "default", LocalCluster.token("eu"))) {
@@ -172,15 +173,6 @@ final class FailoverIT {
             assertThat(far.run("SET k after")).isEqualTo("OK");
             assertThat(far.run("GET k")).isEqualTo("after");
         }
-    }
-
-    /** A write whose time ends just while one more connection is being tried is told UNKNOWN: it is given again. */
-    private static void awaitRefused(Client client, String... lines) {
-        Await.until("it is surely not applied", () -> {
-            String answer = client.pipeline(List.of(lines)).getLast();
-            assertThat(answer).matches("-UNKNOWN .*|-CLUSTERDOWN .*nothing was applied.*");
-            return answer.startsWith("-CLUSTERDOWN");
-        });
     }
 
     /** A write that waits for its leader is applied once there is one, not failed. */
