@@ -4,11 +4,20 @@ package io.meridian.store;
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.meridian.engine.Reply;
 import io.meridian.proto.Epoch;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +55,38 @@ final class MembersTest {
             assertThat(new TestClient().run(cluster, "INCR n").replies()).containsExactly(Reply.Int.of(3));
             assertThat(far.counters().snapshotsLoaded()).isZero();
             cluster.awaitEqualDigests();
+        }
+    }
+
+    /** The newcomer has answered all entries before JRaft begins to wait for that. */
+    @Test
+    void aLearnerIsPromotedThoughNobodyWrites() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("x"))) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            Node leader = cluster.leader().raft();
+            Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
+            field.setAccessible(true);
+            ReplicatorGroup real = (ReplicatorGroup) field.get(leader);
+            AtomicBoolean wasLate = new AtomicBoolean();
+            InvocationHandler late = (_, method, arguments) -> {
+                if (method.getName().equals("waitCaughtUp")) {
+                    ThreadId replicator = real.getReplicator((PeerId) arguments[1]);
+                    eventually("it has answered", () -> Replicator.getNextIndex(replicator) > leader.getLastLogIndex());
+                    wasLate.set(true);
+                }
+                return method.invoke(real, arguments);
+            };
+            field.set(
+                    leader,
+                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ReplicatorGroup.class}, late));
+
+            cluster.want(List.of("a", "x"), FIRST);
+
+            awaitVoters(cluster, "a", "x");
+            assertThat(wasLate).isTrue();
         }
     }
 
