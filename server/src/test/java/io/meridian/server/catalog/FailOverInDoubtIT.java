@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import io.meridian.server.admin.Outcome;
+import io.meridian.server.config.ConfigLoader;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.store.Store;
+import io.meridian.store.Vitals;
+import io.meridian.store.transport.PeerAddresses;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One node of three runs, so the group that keeps the catalog has no leader. */
+final class FailOverInDoubtIT {
+    @Test
+    void aFailOverThatWasProposedWaitsForTheNextLeaderOfTheCatalog(@TempDir Path folder) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3), folder, List.of("us-1"))) {
+            Await.until("the node has its replica", () -> cluster.isServing("us-1"));
+            NodeConfig config = ConfigLoader.parse("us-1", cluster.configuration("us-1"), folder, Map.of())
+                    .config();
+            Store store = cluster.node("us-1").store();
+            Topology now = cluster.node("us-1").topology();
+            CatalogCalls calls = new CatalogCalls(new Vitals(store).channels(), new PeerAddresses());
+            try (CatalogKeeper keeper = new CatalogKeeper(config, new Entrance.Found(now, true), store, calls)) {
+                Changes.Wish wish = new Changes.Wish("fail a group over to us", "1", false, false);
+                keeper.propose(config.node(), new TopologyEdit(now).ordered(wish.description(), wish.run(), _ -> true));
+
+                Outcome again = new FailOver(keeper, 0).make(wish, _ -> true, new RegionId("us"));
+
+                assertThat(again.message()).contains("may have taken the change");
+                assertThat(again.state()).isEqualTo(Outcome.underWay("").state());
+            }
+        }
+    }
+}
