@@ -235,10 +235,14 @@ final class FailoverTest {
     }
 
     private static void assertItFollows(StoreCluster cluster, Replica deposed, int cutOff) {
-        eventually(
-                "its log is that of the leader",
-                () -> deposed.raft().getLastLogIndex()
-                        == cluster.leader().raft().getLastLogIndex());
+        eventually("its log is that of the leader", () -> {
+            try {
+                return deposed.raft().getLastLogIndex()
+                        == cluster.leader().raft().getLastLogIndex();
+            } catch (IllegalStateException recordsTheNewTerm) {
+                return false;
+            }
+        });
         cluster.awaitEqualDigests();
         for (Replica replica : cluster.replicas()) {
             eventually("it serves", replica::isServing);
