@@ -27,21 +27,27 @@ import java.util.stream.Stream;
 /**
  * All regions, nodes and groups of a cluster.
  *
- * <p>Immutable. In the one that a configuration seeds, every region is home to one group, number 0, whose voters are
- * all nodes of the region. {@link TopologyEdit} makes later ones. Each node has a replica of each group.
+ * <p>Immutable. In the one that a configuration seeds, every region is home to the groups that {@link Seeding} gives
+ * it. {@link TopologyEdit} makes later ones. Each node has a replica of each group.
  */
 public final class Topology {
     private final TopologyRecord record;
     private final SequencedMap<NodeId, NodeAddress> nodes = new LinkedHashMap<>();
     private final SequencedMap<GroupId, Group> groups = new LinkedHashMap<>();
     private final Map<String, RegionId> regionByName = new HashMap<>();
+    private final Map<GroupId, NodeId> leaders = new HashMap<>();
+
+    /** The topology of a cluster that begins with one group in each region. */
+    public Topology(String cluster, List<Region> regions) {
+        this(cluster, regions, Seeding.PLAIN);
+    }
 
     /**
      * The topology that a cluster begins with. Throws IllegalArgumentException when there is no region, or when a
      * region, node or peer address occurs twice.
      */
-    public Topology(String cluster, List<Region> regions) {
-        this(seed(cluster, regions));
+    public Topology(String cluster, List<Region> regions, Seeding seeding) {
+        this(seed(cluster, regions, seeding));
         requireOnce("region", regions.stream().map(Region::id));
         requireOnce("peer address", nodes.values().stream().map(NodeAddress::peer));
     }
@@ -66,21 +72,31 @@ public final class Topology {
                     .filter(node -> !voters.contains(node))
                     .toList();
             groups.put(id, new Group(id, new RegionId(group.getHome()), voters, learners, group.getLineage()));
+            voters.stream()
+                    .filter(voter -> voter.name().equals(group.getLeader()))
+                    .forEach(leader -> leaders.put(id, leader));
         }
         if (groups.isEmpty()) {
             throw new IllegalArgumentException("a topology has at least one region");
         }
     }
 
-    private static TopologyRecord seed(String cluster, List<Region> regions) {
+    private static TopologyRecord seed(String cluster, List<Region> regions, Seeding seeding) {
         TopologyRecord.Builder seed = TopologyRecord.newBuilder().setCluster(Names.require(cluster));
         for (Region region : regions) {
             region.nodes().forEach(node -> seed.addNodes(recordOf(node)));
-            seed.addGroups(founded(
-                    region.id(), region.nodes().stream().map(NodeAddress::id).toList(), 0));
+            List<List<NodeId>> voters = seeding.voters(region);
+            for (int number = 0; number < voters.size(); number++) {
+                seed.addGroups(founded(new GroupId(region.id(), number), voters.get(number), 0));
+            }
         }
-        String names = seed.getNodesList().stream()
-                .map(node -> node.getRegion() + "/" + node.getName())
+        Leaders.spread(seed);
+        if (!seeding.equals(Seeding.PLAIN)) {
+            seed.setSeeding(seeding.record());
+        }
+        String names = Stream.concat(
+                        seed.getNodesList().stream().map(node -> node.getRegion() + "/" + node.getName()),
+                        seeding.facts())
                 .sorted()
                 .collect(Collectors.joining(","));
         return seed.setDigest(SipHash.seeded(0).hash(Bytes.of(names))).build();
@@ -95,12 +111,12 @@ public final class Topology {
                 .build();
     }
 
-    /** The first group of a region, brought by this version of the topology. */
-    static GroupRecord founded(RegionId home, List<NodeId> voters, long version) {
+    /** A new group, brought by this version of the topology. */
+    static GroupRecord founded(GroupId id, List<NodeId> voters, long version) {
         List<String> names = voters.stream().map(NodeId::name).toList();
         return GroupRecord.newBuilder()
-                .setId(new GroupId(home, 0).toString())
-                .setHome(home.name())
+                .setId(id.toString())
+                .setHome(id.home().name())
                 .addAllVoters(names)
                 .setLineage(Lineage.newBuilder().addAllFounders(names).setSince(version))
                 .build();
@@ -128,9 +144,24 @@ public final class Topology {
         return record.getVersion();
     }
 
-    /** A digest of the regions and nodes that the cluster began with, by their names; not of addresses and order. */
+    /** A digest of the regions, nodes and {@link #seeding} that the cluster began with; not of addresses and order. */
     public long digest() {
         return record.getDigest();
+    }
+
+    /** The groups that the cluster began with, and where databases begin. */
+    public Seeding seeding() {
+        return Seeding.of(record.getSeeding());
+    }
+
+    /** The voter that is to lead a group, so that leaders are spread; empty where its home has no other group. */
+    public Optional<NodeId> leaderOf(GroupId group) {
+        return Optional.ofNullable(leaders.get(group));
+    }
+
+    /** Whether several groups are named after a region: its nodes then share their votes. */
+    public boolean hasSeveralGroups(RegionId region) {
+        return groups.keySet().stream().filter(id -> id.home().equals(region)).count() > 1;
     }
 
     /** The group that keeps the catalog: of those that the cluster began with, the first by name. */

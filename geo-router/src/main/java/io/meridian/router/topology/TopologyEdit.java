@@ -9,11 +9,15 @@ import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Makes the next version of a topology. It knows what makes sense, not what the nodes are doing.
@@ -23,8 +27,6 @@ import java.util.function.Predicate;
 public final class TopologyEdit {
     /** More voters make each write wait for more disks, and survive nothing that is likely. */
     private static final int VOTERS_MAX = 7;
-    /** How many voters a group gets in a region that has enough nodes, unless it has more. */
-    private static final int VOTERS_USUAL = 3;
 
     /** So many changes are remembered: an operator who still asks for one must not begin it again. */
     private static final int EARLIER_MAX = 8;
@@ -33,6 +35,8 @@ public final class TopologyEdit {
     private final TopologyRecord.Builder next;
     private final Set<String> awaited = new TreeSet<>();
     private long version;
+    // Whether a removal is taken up again that a fail-over has interrupted.
+    private boolean resumes;
 
     /** An edit that must not be made; the message tells an operator why, and what to do. */
     public static final class RefusedException extends Exception {
@@ -64,7 +68,7 @@ public final class TopologyEdit {
 
     /** Whether there is any edit. */
     public boolean isAny() {
-        return !next.build().equals(before.record());
+        return resumes || !next.build().equals(before.record());
     }
 
     /** Adds a node as a learner of all groups, or gives one that is there another address. */
@@ -88,25 +92,159 @@ public final class TopologyEdit {
         node(node.id()).setIsLeaving(false);
     }
 
-    /** Gives a region whose nodes are there a group of its own, unless one of that name is there. */
+    /** Gives a region whose nodes are there a group of its own, unless one is named after it. */
     public void addGroupOf(RegionId region) throws RefusedException {
-        if (now().findGroup(new GroupId(region, 0)).isEmpty()) {
-            next.addGroups(Topology.founded(region, chosenOf(region, VOTERS_USUAL, _ -> true), version));
+        if (now().groups().stream().noneMatch(group -> group.id().home().equals(region))) {
+            var _ = addGroup(region, List.of(), _ -> true);
         }
     }
 
-    /** Takes a node's votes, and has it go once the groups do without it. */
-    public void removeNode(NodeId node) throws RefusedException {
-        if (now().findNode(node).isPresent()) {
-            for (Group group : now().groups()) {
-                vote(group.id(), node, false);
+    /**
+     * Gives a region one more group, with the lowest number that is free.
+     *
+     * @param voters none for the nodes of the region that have the fewest votes
+     * @param isThere whether a node answers: a group begins only with all of its voters
+     */
+    public GroupId addGroup(RegionId region, List<NodeId> voters, Predicate<NodeId> isThere) throws RefusedException {
+        Topology now = now();
+        GroupId id = IntStream.range(0, Seeding.GROUPS_MAX)
+                .mapToObj(number -> new GroupId(region, number))
+                .filter(free -> now.findGroup(free).isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new RefusedException("a region has " + Seeding.GROUPS_MAX + " groups at most"));
+        List<NodeId> founders = voters.isEmpty()
+                ? chosenOf(region, Votes.USUAL, List.of(), isThere)
+                : voters.stream().distinct().toList();
+        if (voters.isEmpty()
+                && founders.size() < Math.min(Votes.USUAL, now.nodesOf(region).size())) {
+            throw new RefusedException("group " + id + " would have only " + founders.size()
+                    + " voters: start or remove the other nodes of " + region + " first");
+        }
+        requireVoters(id, region.name(), founders, VOTERS_MAX);
+        for (NodeId founder : founders) {
+            if (!isThere.test(founder)) {
+                throw new RefusedException("node " + founder + " does not answer: start it first");
             }
+        }
+        next.addGroups(Topology.founded(id, founders, version));
+        // A founder that takes no part yet when the group counts as begun is taken for one that has lost its disk.
+        founders.forEach(founder -> awaited.add(founder.name()));
+        return id;
+    }
+
+    /**
+     * Removes a group, if it is there; each node then deletes its replica.
+     *
+     * @param isNeeded whether a group has databases or keys
+     */
+    public void removeGroup(GroupId id, Predicate<Group> isNeeded) throws RefusedException {
+        Topology now = now();
+        Group group = now.findGroup(id).orElse(null);
+        if (group == null) {
+            return;
+        }
+        if (id.equals(before.catalogGroup().id())) {
+            throw new RefusedException("group " + id + " keeps the catalog, and is never removed");
+        }
+        if (isNeeded.test(group)) {
+            throw new RefusedException("group " + id + " has databases or keys: move them to other groups first");
+        }
+        next.removeGroups(now.groups().indexOf(group));
+    }
+
+    /** Takes a node's votes, and has it go once the groups do without it. Nobody takes its place. */
+    public void removeNode(NodeId node) throws RefusedException {
+        removeNode(node, _ -> false);
+    }
+
+    /** The same, but the votes go to others as by {@link #relieve}. */
+    public void removeNode(NodeId node, Predicate<NodeId> isThere) throws RefusedException {
+        if (now().findNode(node).isPresent()) {
+            relieve(node, isThere);
+            resumes |= before.isLeaving(node) && !before.record().getChange().getIsUnderWay();
             node(node).setIsLeaving(true);
         }
     }
 
     /**
-     * Removes the nodes of a region, and the group that has begun there if it is still there.
+     * Takes all votes of a node. In a group of three voters, the node of its region that has the fewest votes takes its
+     * place, if there is one.
+     *
+     * @param isThere whether a node answers: only these are chosen
+     */
+    public void relieve(NodeId node, Predicate<NodeId> isThere) throws RefusedException {
+        RegionId region = new RegionId(node(node).getRegion());
+        for (Group group : now().groups()) {
+            if (!group.isVoter(node)) {
+                continue;
+            }
+            Optional<NodeId> successor = new Votes(now())
+                    .fewestFirst(region).stream()
+                            .filter(other -> !group.isVoter(other) && isThere.test(other))
+                            .findFirst();
+            if (group.voters().size() == Votes.USUAL && successor.isPresent()) {
+                make(new Votes.Move(group.id(), node, successor.get()));
+            } else {
+                vote(group.id(), node, false);
+            }
+        }
+    }
+
+    /**
+     * Gives a node its share of the votes in the groups that are at home in its region, one at least: first where a
+     * group lacks a voter, then from the nodes that have the most.
+     */
+    public void giveShare(NodeId node) throws RefusedException {
+        RegionId region = new RegionId(node(node).getRegion());
+        Predicate<Group> isAtHome = group -> group.home().equals(region);
+        for (Group group : now().groups()) {
+            if (isAtHome.test(group) && group.voters().size() < Votes.USUAL) {
+                vote(group.id(), node, true);
+            }
+        }
+        while (true) {
+            Votes votes = new Votes(now());
+            Optional<Votes.Move> move = votes.moveTo(node, votes.of(node) == 0 ? 1 : Votes.UNEVEN, isAtHome);
+            if (move.isEmpty()) {
+                return;
+            }
+            make(move.get());
+        }
+    }
+
+    /**
+     * Moves votes within each region from the nodes with the most to those with the fewest, one of each group at most:
+     * so a majority of each group's voters stays. Tells whether any has moved; if none has, the nodes are even.
+     *
+     * @param isThere whether a node answers: only these are given votes
+     */
+    public boolean balanceOnce(List<RegionId> regions, Predicate<NodeId> isThere) throws RefusedException {
+        Set<GroupId> changed = new HashSet<>();
+        for (RegionId region : regions) {
+            while (true) {
+                Optional<Votes.Move> move =
+                        new Votes(now()).evening(region, isThere, group -> !changed.contains(group.id()));
+                if (move.isEmpty()) {
+                    break;
+                }
+                make(move.get());
+                changed.add(move.get().group());
+            }
+        }
+        return !changed.isEmpty();
+    }
+
+    private void make(Votes.Move move) throws RefusedException {
+        setVoters(
+                move.group(),
+                group(move.group()).getVotersList().stream()
+                        .map(NodeId::new)
+                        .map(voter -> voter.equals(move.from()) ? move.to() : voter)
+                        .toList());
+    }
+
+    /**
+     * Removes the nodes of a region, and the groups that are at home there.
      *
      * @param isNeeded whether a group has databases or keys
      */
@@ -141,45 +279,50 @@ public final class TopologyEdit {
     /** Gives a group these voters, of any regions; one of them must be in its home region. */
     public void setVoters(GroupId id, List<NodeId> voters) throws RefusedException {
         GroupRecord.Builder group = group(id);
-        Set<String> names = new LinkedHashSet<>();
-        boolean isAnyAtHome = false;
-        for (NodeId voter : voters) {
-            if (node(voter).getIsLeaving()) {
-                throw new RefusedException("node " + voter + " is being removed");
-            }
-            isAnyAtHome |= node(voter).getRegion().equals(group.getHome());
-            names.add(voter.name());
-        }
-        if (!isAnyAtHome) {
-            throw new RefusedException("group " + id + " would have no voter in its home region " + group.getHome()
-                    + ": promote another node first, or move it by 'admin switch-over'");
-        }
-        if (names.size() > Math.max(VOTERS_MAX, group.getVotersCount())) {
-            throw new RefusedException("a group has " + VOTERS_MAX + " voters at most");
-        }
+        requireVoters(id, group.getHome(), voters, Math.max(VOTERS_MAX, group.getVotersCount()));
+        Set<String> names =
+                new LinkedHashSet<>(voters.stream().map(NodeId::name).toList());
         if (!names.equals(Set.copyOf(group.getVotersList()))) {
             names.stream().filter(name -> !group.getVotersList().contains(name)).forEach(awaited::add);
             group.clearVoters().addAllVoters(names);
         }
     }
 
+    private void requireVoters(GroupId id, String home, List<NodeId> voters, int max) throws RefusedException {
+        boolean isAnyAtHome = false;
+        for (NodeId voter : voters) {
+            if (node(voter).getIsLeaving()) {
+                throw new RefusedException("node " + voter + " is being removed");
+            }
+            isAnyAtHome |= node(voter).getRegion().equals(home);
+        }
+        if (!isAnyAtHome) {
+            throw new RefusedException("group " + id + " would have no voter in its home region " + home
+                    + ": promote another node first, or move it by 'admin switch-over'");
+        }
+        if (Set.copyOf(voters).size() > max) {
+            throw new RefusedException("a group has " + VOTERS_MAX + " voters at most");
+        }
+    }
+
     /**
-     * Makes a region the home of a group, with voters there alone.
+     * Makes a region the home of a group, with voters there alone: those that it has, then those with few votes.
      *
      * @param isThere whether a node answers: only these are chosen
      */
     public void moveHome(GroupId id, RegionId to, Predicate<NodeId> isThere) throws RefusedException {
         GroupRecord.Builder group = group(id);
+        List<String> voters = List.copyOf(group.getVotersList());
         group.setHome(to.name());
-        setVoters(id, chosenOf(to, Math.max(VOTERS_USUAL, group.getVotersCount()), isThere));
+        setVoters(id, chosenOf(to, Math.max(Votes.USUAL, voters.size()), voters, isThere));
     }
 
-    private List<NodeId> chosenOf(RegionId region, int count, Predicate<NodeId> isThere) throws RefusedException {
-        Topology now = now();
-        List<NodeId> all = now.nodesOf(region).stream()
-                .map(NodeAddress::id)
-                .filter(node -> !now.isLeaving(node))
-                .toList();
+    private List<NodeId> chosenOf(RegionId region, int count, List<String> preferred, Predicate<NodeId> isThere)
+            throws RefusedException {
+        List<NodeId> all = new Votes(now())
+                .fewestFirst(region).stream()
+                        .sorted(Comparator.comparing(node -> !preferred.contains(node.name())))
+                        .toList();
         if (all.isEmpty()) {
             throw new RefusedException("the cluster has no region " + region);
         }
@@ -239,6 +382,7 @@ public final class TopologyEdit {
                 group.getLineageBuilder().setHasBegun(true);
             }
         }
+        Leaders.spread(next);
         if (next.hasChange()) {
             next.addEarlier(next.getChange());
         }
@@ -256,12 +400,22 @@ public final class TopologyEdit {
 
     /** The version that follows one whose groups have the members that it names: the nodes that leave are gone. */
     public static Topology completed(Topology settled) {
+        return completed(settled, _ -> true);
+    }
+
+    /**
+     * The same where some groups may not have their members, as after the fail-over of others. These stay as they are,
+     * and so do the nodes that leave, whose votes they may still need.
+     */
+    public static Topology completed(Topology settled, Predicate<Group> isSettled) {
+        boolean areAllSettled = settled.groups().stream().allMatch(isSettled);
         TopologyRecord.Builder next =
                 settled.record().toBuilder().setVersion(settled.version() + 1).clearNodes();
         settled.record().getNodesList().stream()
-                .filter(node -> !node.getIsLeaving())
+                .filter(node -> !node.getIsLeaving() || !areAllSettled)
                 .forEach(next::addNodes);
-        next.getGroupsBuilderList()
+        next.getGroupsBuilderList().stream()
+                .filter(group -> isSettled.test(settled.group(GroupId.parse(group.getId()))))
                 .forEach(group -> group.getLineageBuilder()
                         .setHasBegun(true)
                         .getEpochBuilder()
