@@ -15,7 +15,7 @@ region: local
 #                                    # <statefulSet>-peers.<this namespace>.svc.<clusterDomain>
 regions: []
 
-# How many nodes a region has at the cluster's first start. They all vote, so an odd number is best. A region that is
+# How many nodes a region has at the cluster's first start. Without groups they all vote, so an odd number is best. A region that is
 # added to a cluster that runs has 0, under "regions", which leaves it out of node.yaml. For a database at home there,
 # run "meridian admin add-region" first, and then set it to 3: see ../README.md.
 initialVoters: 3
@@ -32,6 +32,7 @@ acceptNewPods: true
 #   databases:
 #     shop: {id: 0, home: local, users: {default: {token-file: /run/meridian/tokens/shop}}}
 #   tls: {clients: required}
+#   regions: {local: {groups: 3}}  # of three voters each, from the first start on: see docs/groups.md
 config: {}
 
 # Makes a new cluster of backups: each pod runs "meridian admin restore" with these options before its node first starts.

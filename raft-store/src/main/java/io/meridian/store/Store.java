@@ -276,7 +276,7 @@ public final class Store implements AutoCloseable {
 
     /**
      * Has other voters lead the groups that this node leads, and tells for each whether one does now. Blocks some
-     * seconds at most. A node that the configuration prefers as the leader gets the group back later.
+     * seconds at most. A node that is preferred as the leader gets the group back later.
      */
     public Map<String, Boolean> handOver() {
         Map<String, Boolean> groups = new TreeMap<>();

@@ -57,7 +57,7 @@ final class Succession {
             return preferred
                     .get()
                     .filter(node -> !otherDisks.hadBetterNotLead(node))
-                    .map(node -> new Successor(node, "which the configuration prefers", false));
+                    .map(node -> new Successor(node, "which is preferred", false));
         }
         return best().map(node -> disk.isHanging()
                 ? new Successor(node, "because this node's disk hangs", true)

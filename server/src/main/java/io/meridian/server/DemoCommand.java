@@ -68,6 +68,12 @@ final class DemoCommand implements Callable<Integer> {
     private int nodesPerRegion = 3;
 
     @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "Of each region, each with a database; from 1 to 8 (default: 1)")
+    private int groups = 1;
+
+    @Option(
             names = "--wan",
             paramLabel = "realistic|none",
             converter = WideAreas.class,
@@ -137,7 +143,8 @@ final class DemoCommand implements Callable<Integer> {
 
     private DemoSettings settings() {
         try {
-            return new DemoSettings(regions, nodesPerRegion, check ? 0 : respPort, check ? 0 : restPort, wideArea);
+            return new DemoSettings(
+                    regions, nodesPerRegion, groups, check ? 0 : respPort, check ? 0 : restPort, wideArea);
         } catch (IllegalArgumentException refused) {
             throw new ParameterException(spec.commandLine(), String.valueOf(refused.getMessage()), refused);
         }

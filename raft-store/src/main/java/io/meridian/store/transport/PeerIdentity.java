@@ -80,7 +80,7 @@ public record PeerIdentity(
         }
         if (hello.getTopology() != topology) {
             return Optional.of("node '" + shown(hello.getFromNode()) + "' has other regions or nodes in its"
-                    + " configuration than this one");
+                    + " configuration than this one, or other groups");
         }
         return problemWithVersion(hello.getProtocolVersion());
     }

@@ -155,6 +155,18 @@ public final class BackupReader implements AutoCloseable {
             return Outcome.refused(FileTrouble.text(failed));
         }
         others.removeAll(groups.keySet());
+        if (wish.group().isEmpty()
+                && wish.goal().index().isEmpty()
+                && wish.goal().backup().isEmpty()) {
+            String prefix = wish.region().orElse(config.region().name()) + "/";
+            List<String> unused =
+                    others.stream().filter(group -> group.startsWith(prefix)).toList();
+            Optional<Outcome> hindrance = keysLeftIn(unused, wish);
+            if (hindrance.isPresent()) {
+                return hindrance.get();
+            }
+            others.removeAll(unused);
+        }
         String done = isDryRun
                 ? "this would be restored into " + config.data()
                 : "restored into " + config.data() + ": do the same on each other node of region " + config.region()
@@ -167,6 +179,25 @@ public final class BackupReader implements AutoCloseable {
             GroupId own = Objects.requireNonNull(groups.get(group));
             return isDryRun ? Row.of(fitting(recover(group, wish), own)) : restore(group, wish, own, store);
         });
+    }
+
+    /** Refuses to leave out groups of the region that have keys, though the configuration has no database in them. */
+    private Optional<Outcome> keysLeftIn(List<String> unused, Wish wish) {
+        if (unused.isEmpty()) {
+            return Optional.empty();
+        }
+        Outcome checked = each(unused, wish, "", group -> {
+            GroupId own = new GroupId(config.region(), GroupId.parse(group).shard());
+            return Row.of(fitting(recover(group, wish), own));
+        });
+        return checked.state() == Outcome.State.DONE
+                ? Optional.empty()
+                : Optional.of(new Outcome(
+                        checked.state(),
+                        "nothing was restored: the configuration has no database in these groups. Give the region its 'groups', or restore the others one by one, with --group",
+                        checked.table(),
+                        0,
+                        0));
     }
 
     private Row restore(String group, Wish wish, GroupId own, Path store) throws IOException, StoreException {
@@ -208,7 +239,7 @@ public final class BackupReader implements AutoCloseable {
             if ((hasKeys || here.isPresent()) && !here.equals(Optional.of(saved.getValue()))) {
                 throw new StoreException("in the backup the id " + id + " is of database '" + saved.getValue()
                         + "': the configuration must have that one too, with this id"
-                        + (hasKeys ? " and the home " + own.home() : ""));
+                        + (hasKeys ? " and the home " + own.home() + ", in group " + own.shard() : ""));
             }
         }
         return recovered;

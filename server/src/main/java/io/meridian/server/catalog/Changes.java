@@ -61,13 +61,27 @@ record Changes(CatalogKeeper keeper) {
     /** Begins a change unless that was done already, and tells how far it is. Blocks some seconds at most. */
     Outcome make(Wish wish, Edit what) {
         Survey survey = keeper.survey(false);
+        return begun(wish, survey).orElseGet(() -> begin(wish, what, survey));
+    }
+
+    /** The same for an order that takes one change after the other, until the edit finds nothing more to do. */
+    Outcome makeInRounds(Wish wish, Edit round) {
+        Survey survey = keeper.survey(false);
+        Optional<Outcome> last = begun(wish, survey);
+        if (last.isPresent() && last.get().state() != Outcome.State.DONE) {
+            return last.get();
+        }
+        Outcome next = begin(wish, round, survey);
+        return next.state() == Outcome.State.DONE ? last.orElse(next) : next;
+    }
+
+    /** How far a change is that the topology knows of. */
+    private static Optional<Outcome> begun(Wish wish, Survey survey) {
+        return wish.isLastOf(survey.topology()) ? Optional.of(progress(survey)) : wish.earlierIn(survey.topology());
+    }
+
+    private Outcome begin(Wish wish, Edit what, Survey survey) {
         Topology now = survey.topology();
-        if (wish.isLastOf(now)) {
-            return progress(survey);
-        }
-        if (wish.earlierIn(now).isPresent()) {
-            return wish.earlierIn(now).orElseThrow();
-        }
         if (wish.isInDoubt(keeper.proposed(), survey)) {
             return inDoubt(now);
         }

@@ -102,7 +102,7 @@ public final class Entrance {
                 && topology.digest() != config.topology().digest()
                 && config.join().isListed()) {
             LOG.warn(
-                    "the nodes under 'regions' are not the cluster's, and only seed a new one: 'bin/meridian admin add-node' and its kin change the members");
+                    "the configuration's nodes or groups are not the cluster's, and only seed a new one: 'bin/meridian admin add-node' and its kin change the members");
         }
         return new Found(topology, true);
     }

@@ -25,6 +25,11 @@ public final class TopologyFile {
         this.file = new IdentityFile(directory, NAME);
     }
 
+    /** Whether the node has a topology for good, whatever its configuration seeds. */
+    public boolean exists() {
+        return file.exists();
+    }
+
     /** Empty until the node has seen all groups of the seeded topology work, or was told that they do. */
     Optional<Topology> read() throws StoreException {
         if (!file.exists()) {

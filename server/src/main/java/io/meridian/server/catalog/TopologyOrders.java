@@ -9,6 +9,7 @@ import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
@@ -45,6 +46,7 @@ public final class TopologyOrders {
         orders.add("remove-region", Order.Right.ADMIN, this::removeRegion);
         orders.add("switch-over", Order.Right.ADMIN, this::switchOver);
         orders.add("fail-over", Order.Right.ADMIN, this::failOver);
+        new GroupOrders(changes, this::isNeeded).addTo(orders);
     }
 
     private Outcome show() {
@@ -78,16 +80,15 @@ public final class TopologyOrders {
             }
             edit.addNode(node);
             if (request.has("voter")) {
-                for (GroupId group : groupsAtHome(edit.now(), node.id())) {
-                    edit.vote(group, node.id(), true);
-                }
+                promote(edit, node.id());
             }
         });
     }
 
-    private static List<GroupId> groupsAtHome(Topology topology, NodeId node) throws RefusedException {
-        RegionId region = topology.regionOf(node.name())
-                .orElseThrow(() -> new RefusedException("the cluster has no node " + node));
+    /** Has a node vote in the groups that are at home in its region; where these share the nodes, in some of them. */
+    private static void promote(TopologyEdit edit, NodeId node) throws RefusedException {
+        Topology topology = edit.now();
+        RegionId region = regionOf(node, topology);
         List<GroupId> groups = topology.groups().stream()
                 .filter(group -> group.home().equals(region))
                 .map(Group::id)
@@ -96,14 +97,25 @@ public final class TopologyOrders {
             throw new RefusedException(
                     "no group is at home in " + region + ": name one, as in 'admin promote " + node + " --group'");
         }
-        return groups;
+        if (topology.hasSeveralGroups(region)) {
+            edit.giveShare(node);
+            return;
+        }
+        for (GroupId group : groups) {
+            edit.vote(group, node, true);
+        }
+    }
+
+    private static RegionId regionOf(NodeId node, Topology topology) throws RefusedException {
+        return topology.regionOf(node.name())
+                .orElseThrow(() -> new RefusedException("the cluster has no node " + node));
     }
 
     private Outcome removeNode(Order.Request request) {
         NodeId node = new NodeId(request.one("name"));
-        return changes.make(wish(request, "remove node " + node), (edit, _) -> {
+        return changes.make(wish(request, "remove node " + node), (edit, survey) -> {
             requireOther(List.of(node), request);
-            edit.removeNode(node);
+            edit.removeNode(node, survey::answers);
         });
     }
 
@@ -121,15 +133,14 @@ public final class TopologyOrders {
         String description = (whether ? "promote node " : "demote node ")
                 + node
                 + named.map(group -> " in " + group).orElse("");
-        return changes.make(wish(request, description), (edit, _) -> {
-            Topology now = edit.now();
-            List<GroupId> groups = named.isPresent()
-                    ? List.of(named.get())
-                    : whether
-                            ? groupsAtHome(now, node)
-                            : now.groups().stream().map(Group::id).toList();
-            for (GroupId group : groups) {
-                edit.vote(group, node, whether);
+        return changes.make(wish(request, description), (edit, survey) -> {
+            if (named.isPresent()) {
+                edit.vote(named.get(), node, whether);
+            } else if (whether) {
+                promote(edit, node);
+            } else {
+                boolean isShared = survey.topology().hasSeveralGroups(regionOf(node, survey.topology()));
+                edit.relieve(node, other -> isShared && survey.answers(other));
             }
         });
     }
@@ -168,10 +179,13 @@ public final class TopologyOrders {
         return changes.make(wish(request, "remove region " + region), (edit, survey) -> {
             requireOther(
                     edit.now().nodesOf(region).stream().map(NodeAddress::id).toList(), request);
-            edit.removeRegion(
-                    region,
-                    group -> hasDatabase(group) || survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0));
+            edit.removeRegion(region, group -> isNeeded(group, survey));
         });
+    }
+
+    /** Whether a group has databases, or keys of one that this node's configuration lacks. */
+    private boolean isNeeded(Group group, Survey survey) {
+        return hasDatabase(group) || survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0);
     }
 
     private boolean hasDatabase(Group group) {

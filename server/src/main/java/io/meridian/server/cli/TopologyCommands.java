@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands of {@code meridian admin} that show and change the cluster's members. */
 final class TopologyCommands {
-    private static final String GOES_ON =
+    static final String GOES_ON =
             "Ends once it is done; when it is interrupted, the cluster goes on by itself. Ends with 69 when the cluster refuses.";
 
     private TopologyCommands() {}
@@ -136,7 +136,8 @@ final class TopologyCommands {
 
     @Command(
             name = "promote",
-            description = "Makes a node a voter of the groups that are at home in its region.",
+            description =
+                    "Makes a node a voter of the groups that are at home in its region; of its share, where it has many.",
             mixinStandardHelpOptions = true,
             footer = {"", GOES_ON})
     static final class Promote extends OfVote {}

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param node one of {@code topology}
  * @param topology the one that the file seeds, with this node; a running cluster may have another
  * @param respAddresses where Redis clients reach nodes; only of nodes for which that is configured
- * @param leaders the preferred leader of a region's group, one of its own nodes; only for regions that name one
+ * @param leaders the preferred leader of a region's groups, one of its own nodes; only for regions that name one
  * @param eventLoops how many threads serve connections, from 1
  * @param peerSecret the digest of the secret by which nodes recognize each other
  * @param tls empty where all speak plain text
@@ -55,7 +55,7 @@ public record NodeConfig(
         return Optional.ofNullable(respAddresses.get(of));
     }
 
-    /** The node that leads the region's group whenever it can; empty where any voter will do. */
+    /** The node that leads the region's groups whenever it can; empty where any voter will do. */
     public Optional<NodeId> preferredLeader(RegionId home) {
         return Optional.ofNullable(leaders.get(home));
     }

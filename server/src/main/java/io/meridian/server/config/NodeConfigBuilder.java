@@ -3,6 +3,7 @@ package io.meridian.server.config;
 
 import io.meridian.router.topology.Catalog;
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
@@ -10,6 +11,7 @@ import io.meridian.router.topology.Placement;
 import io.meridian.router.topology.Quota;
 import io.meridian.router.topology.Region;
 import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Seeding;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.User;
 import java.nio.file.Path;
@@ -122,7 +124,13 @@ final class NodeConfigBuilder {
                             Settings.REGION_LEADER.at(region),
                             "'" + leader + "' is not a node of the region" + Suggestion.nearest(leader, nodes)));
             checkRespAddresses(region, nodes, warnings);
-            if (nodes.size() % 2 == 0) {
+            if (groupsOf(region) > 1 && values.has(Settings.REGION_LEADER, region)) {
+                warn(
+                        warnings,
+                        Settings.REGION_LEADER.at(region),
+                        "has one node lead all groups in which it votes: without it the leaders spread over the nodes");
+            }
+            if (nodes.size() % 2 == 0 && (nodes.size() == 2 || !values.has(Settings.REGION_GROUPS, region))) {
                 warn(
                         warnings,
                         "regions." + region,
@@ -304,6 +312,12 @@ final class NodeConfigBuilder {
                         Settings.DATABASE_HOME.at(database),
                         "'" + home + "' is not one of the regions" + Suggestion.nearest(home, regions));
             }
+            if (values.find(Settings.DATABASE_GROUP, database).orElse(0) >= groupsOf(home)) {
+                report(
+                        Settings.DATABASE_GROUP.at(database),
+                        "must be below " + groupsOf(home) + ", the number of groups that region '" + home
+                                + "' begins with");
+            }
             String other = databaseOfId.putIfAbsent(idOf(database), database);
             if (other != null) {
                 report(
@@ -335,12 +349,14 @@ final class NodeConfigBuilder {
 
     /** Makes the configuration, once {@link #findMissing} and {@link #findContradictions} have found nothing. */
     NodeConfig build() {
+        Seeding seeding = seeding();
         Topology topology = new Topology(
                 values.get(Settings.CLUSTER),
                 Stream.concat(values.below("regions").stream(), values.find(Settings.JOIN_REGION).stream())
                         .distinct()
                         .map(this::region)
-                        .toList());
+                        .toList(),
+                seeding);
         NodeId node = new NodeId(values.get(Settings.NODE));
         HostPort peer = values.find(Settings.LISTEN_PEER)
                 .orElseGet(() -> behind(topology.node(node).peer()));
@@ -362,7 +378,9 @@ final class NodeConfigBuilder {
                         values.get(Settings.JOIN_AFTER_LOST_DISK),
                         values.get(Settings.JOIN_ACCEPT)),
                 new Catalog(
-                        values.below("databases").stream().map(this::database).toList(),
+                        values.below("databases").stream()
+                                .map(name -> database(name, seeding))
+                                .toList(),
                         values.find(Settings.ANONYMOUS_DATABASE)),
                 Limits.of(values),
                 Timeouts.of(values),
@@ -426,7 +444,7 @@ final class NodeConfigBuilder {
         return new Region(id, nodes);
     }
 
-    private Database database(String name) {
+    private Database database(String name, Seeding seeding) {
         List<User> users = new ArrayList<>();
         for (String user : usersOf(name)) {
             users.add(new User(
@@ -438,7 +456,7 @@ final class NodeConfigBuilder {
         return new Database(
                 name,
                 idOf(name),
-                new Placement(new RegionId(values.get(Settings.DATABASE_HOME, name))),
+                new Placement(seeding.firstGroup(homeOf(name), idOf(name))),
                 values.get(Settings.DATABASE_RESP, name),
                 values.get(Settings.DATABASE_REST, name),
                 values.find(Settings.DATABASE_MAXMEMORY, name),
@@ -450,6 +468,27 @@ final class NodeConfigBuilder {
                         values.find(Settings.DATABASE_REQUEST_BYTES, name),
                         values.find(Settings.DATABASE_REPLY_BYTES, name)),
                 users);
+    }
+
+    private Seeding seeding() {
+        Map<RegionId, Integer> groups = new HashMap<>();
+        for (String region : values.below("regions")) {
+            values.find(Settings.REGION_GROUPS, region).ifPresent(count -> groups.put(new RegionId(region), count));
+        }
+        Map<Integer, GroupId> named = new HashMap<>();
+        for (String database : values.below("databases")) {
+            values.find(Settings.DATABASE_GROUP, database)
+                    .ifPresent(number -> named.put(idOf(database), new GroupId(homeOf(database), number)));
+        }
+        return new Seeding(groups, named);
+    }
+
+    private int groupsOf(String region) {
+        return values.find(Settings.REGION_GROUPS, region).orElse(1);
+    }
+
+    private RegionId homeOf(String database) {
+        return new RegionId(values.get(Settings.DATABASE_HOME, database));
     }
 
     private int idOf(String database) {

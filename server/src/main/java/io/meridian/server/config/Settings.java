@@ -6,6 +6,7 @@ import io.meridian.router.topology.AccessToken;
 import io.meridian.router.topology.Consistency;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.HostPort;
+import io.meridian.router.topology.Seeding;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,8 +91,8 @@ final class Settings {
     static final Setting<HostPort> REGION_NODE = optional(
             "regions.<region>.nodes.<node>",
             Type.PEER_ADDRESS,
-            "A node of a region, and the address at which other nodes reach it. The nodes of a region are the voters"
-                    + " of the group that is at home there, so an odd number of them is best. This seeds a new"
+            "A node of a region, and the address at which other nodes reach it. Without `groups`, the nodes of a region"
+                    + " are the voters of the group that is at home there, so an odd number of them is best. This seeds a new"
                     + " cluster: later, `admin add-node` and its kin change the members, and only the addresses of"
                     + " its first nodes are taken from here.");
 
@@ -105,8 +106,16 @@ final class Settings {
     static final Setting<String> REGION_LEADER = optional(
             "regions.<region>.leader",
             Type.NAME,
-            "The node of the region that is to lead its group when it can: another that leads gives leadership to it"
-                    + " once it has kept up for a while. Absent: whoever is elected.");
+            "The node of the region that is to lead the groups there in which it votes, when it can: another that leads"
+                    + " gives leadership to it once it has kept up for a while. Absent: whoever is elected; the leaders of"
+                    + " several groups spread over the nodes.");
+
+    static final Setting<Integer> REGION_GROUPS = optional(
+            "regions.<region>.groups",
+            Type.count(1, Seeding.GROUPS_MAX),
+            "How many groups the region begins with, each with three of its nodes as voters: see [groups.md](groups.md)."
+                    + " The same on all nodes for good; `admin add-group` makes more. Absent: one, in which all its"
+                    + " nodes vote.");
 
     static final Setting<String> JOIN_REGION = optional(
             "join.region",
@@ -136,6 +145,12 @@ final class Settings {
             "databases.<database>.home",
             Type.NAME,
             "The home region: its nodes accept the writes, all other regions read a copy.");
+    static final Setting<Integer> DATABASE_GROUP = optional(
+            "databases.<database>.group",
+            Type.count(0, Seeding.GROUPS_MAX - 1),
+            "The number of the group in which it begins, among those that its home begins with. Only for the databases"
+                    + " of a new cluster, and the same on all nodes for good. Absent: the remainder of its id, divided by"
+                    + " the `groups` of its home.");
     static final Setting<Consistency> DATABASE_RESP = row(
             "databases.<database>.consistency.resp",
             Type.LEVEL,
@@ -422,12 +437,14 @@ final class Settings {
             REGION_NODE,
             REGION_RESP,
             REGION_LEADER,
+            REGION_GROUPS,
             JOIN_REGION,
             JOIN_ADDRESS,
             JOIN_ACCEPT,
             JOIN_AFTER_LOST_DISK,
             DATABASE_ID,
             DATABASE_HOME,
+            DATABASE_GROUP,
             DATABASE_RESP,
             DATABASE_REST,
             DATABASE_MAXMEMORY,

@@ -311,7 +311,9 @@ public final class DemoCheck {
             Optional<String> all = seen.values().stream().findFirst();
             out.printf(
                     "Digests: %d nodes hold the same in %s.%n",
-                    seen.size(), DemoSettings.counted(remote.size() + 1, "group"));
+                    seen.size(),
+                    DemoSettings.counted(
+                            (remote.size() + 1) * cluster.settings().groups(), "group"));
             require(all.isPresent(), "no node told a digest");
         } catch (StoppedException stopped) {
             throw stopped;

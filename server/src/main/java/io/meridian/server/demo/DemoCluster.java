@@ -51,7 +51,7 @@ public final class DemoCluster implements AutoCloseable {
             return node.adminAddress();
         }
 
-        /** The node's role in the group of a region. */
+        /** The node's role in the first group of a region. */
         public String roleIn(String homeRegion) {
             return node.serving()
                     .store()

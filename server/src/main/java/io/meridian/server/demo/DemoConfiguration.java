@@ -86,17 +86,24 @@ record DemoConfiguration(String node, String region, int portOffset) {
                         .append('\n');
             }
             yaml.append(respAddresses(settings, each));
+            yaml.append(settings.groups() == 1 ? "" : "    groups: " + settings.groups() + "\n");
         }
         yaml.append("databases:\n");
         for (int i = 0; i < settings.regions().size(); i++) {
-            String database = i == 0 ? "default" : settings.regions().get(i);
-            yaml.append("  ").append(database).append(":\n    id: ").append(i);
-            yaml.append("\n    home: ").append(settings.regions().get(i));
-            yaml.append("\n    users:\n      default:\n        token: ")
-                    .append(DemoCluster.token(i))
-                    .append('\n');
+            for (int group = 0; group < settings.groups(); group++) {
+                yaml.append(database(settings, i, group));
+            }
         }
         return yaml.append("anonymous-database: default\n").toString();
+    }
+
+    /** The database in one group of a region. Its id puts it there. */
+    private static String database(DemoSettings settings, int region, int group) {
+        String home = settings.regions().get(region);
+        String name = (region == 0 ? "default" : home) + (group == 0 ? "" : "-" + group);
+        return "  " + name + ":\n    id: " + (region * settings.groups() + group) + "\n    home: " + home
+                + "\n    users:\n      default:\n        token: " + DemoCluster.token(region)
+                + (group == 0 ? "" : "-group-" + group) + "\n";
     }
 
     /** The addresses for clients in cluster mode; none where each node takes a free port. */

@@ -114,7 +114,7 @@ public final class DemoFolder implements AutoCloseable {
             if (lock(channel) == null) {
                 throw new StartException(ExitCode.UNAVAILABLE, "the folder " + folder + " is in use by another demo");
             }
-            String wanted = options(settings.regions(), settings.nodesPerRegion());
+            String wanted = options(settings.regions(), settings.nodesPerRegion(), settings.groups());
             Optional<String> kept = kept(folder);
             if (kept.isPresent() && !kept.get().equals(wanted)) {
                 throw new StartException(
@@ -156,8 +156,10 @@ public final class DemoFolder implements AutoCloseable {
             List<String> regions = topology.regions().stream()
                     .map(region -> region.id().toString())
                     .toList();
-            return Optional.of(
-                    options(regions, topology.regions().getFirst().nodes().size()));
+            return Optional.of(options(
+                    regions,
+                    topology.regions().getFirst().nodes().size(),
+                    topology.groups().size() / regions.size()));
         } catch (ConfigException refused) {
             throw new StartException(
                     ExitCode.CONFIG,
@@ -166,8 +168,9 @@ public final class DemoFolder implements AutoCloseable {
         }
     }
 
-    private static String options(List<String> regions, int nodesPerRegion) {
-        return "--regions " + String.join(",", regions) + " --nodes-per-region " + nodesPerRegion;
+    private static String options(List<String> regions, int nodesPerRegion, int groups) {
+        return "--regions " + String.join(",", regions) + " --nodes-per-region " + nodesPerRegion
+                + (groups == 1 ? "" : " --groups " + groups);
     }
 
     /** Lets another demo delete the folder if this process ends before it has done so itself. */

@@ -36,6 +36,11 @@ public final class DemoPage {
         out.println(
                 "Each region is home to a database, which its token opens at every node of every region. Without a");
         out.println("token, RESP connections use the database of " + regions.getFirst() + ".");
+        if (cluster.settings().groups() > 1) {
+            out.println(
+                    "The roles are those in each region's first group. Each further group has a database too: its token");
+            out.println("is that of the region with -group-1, -group-2 and so on behind it.");
+        }
         out.printf(
                 "Keys and values may take %d MiB, because all nodes share one heap: MERIDIAN_JAVA_OPTS=-Xmx%dm doubles"
                         + " it.%n",

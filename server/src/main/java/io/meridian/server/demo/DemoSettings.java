@@ -9,14 +9,24 @@ import java.util.List;
  *
  * @param regions names, the first is home to the default database
  * @param nodesPerRegion from 1
+ * @param groups of each region, from 1; each has a database
  * @param respPort of region 0, node 0; node j of region i listens 10 * i + j above; 0 takes free ports
  * @param restPort the same for REST
  */
-public record DemoSettings(List<String> regions, int nodesPerRegion, int respPort, int restPort, WideArea wideArea) {
+public record DemoSettings(
+        List<String> regions, int nodesPerRegion, int groups, int respPort, int restPort, WideArea wideArea) {
     private static final int PORT_MAX = 65_535;
 
     /** The most nodes that a region may have, so that ports do not meet. */
     public static final int NODES_MAX = 10;
+
+    /** The most groups that a region may have: all nodes' replicas of all groups share one heap. */
+    public static final int GROUPS_MAX = 8;
+
+    /** With one group in each region. */
+    public DemoSettings(List<String> regions, int nodesPerRegion, int respPort, int restPort, WideArea wideArea) {
+        this(regions, nodesPerRegion, 1, respPort, restPort, wideArea);
+    }
 
     public DemoSettings {
         regions = List.copyOf(regions);
@@ -25,6 +35,9 @@ public record DemoSettings(List<String> regions, int nodesPerRegion, int respPor
         }
         if (nodesPerRegion < 1 || nodesPerRegion > NODES_MAX) {
             throw new IllegalArgumentException("a region has from 1 to " + NODES_MAX + " nodes here");
+        }
+        if (groups < 1 || groups > GROUPS_MAX) {
+            throw new IllegalArgumentException("a region has from 1 to " + GROUPS_MAX + " groups here");
         }
         for (String region : regions) {
             if (!Names.isName(region) || !Names.isName(node(region, nodesPerRegion - 1))) {
@@ -38,7 +51,8 @@ public record DemoSettings(List<String> regions, int nodesPerRegion, int respPor
 
     /** The cluster's size, for a person: {@code 3 regions of 3 nodes}. */
     public String size() {
-        return counted(regions.size(), "region") + " of " + counted(nodesPerRegion, "node");
+        return counted(regions.size(), "region") + " of " + counted(nodesPerRegion, "node")
+                + (groups == 1 ? "" : " and " + groups + " groups");
     }
 
     /** A number with the word for what it counts, which has a plural with s. */

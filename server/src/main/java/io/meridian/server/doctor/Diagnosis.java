@@ -3,6 +3,8 @@ package io.meridian.server.doctor;
 
 import io.meridian.proto.ReplicaCheckup;
 import io.meridian.router.topology.Group;
+import io.meridian.router.topology.Region;
+import io.meridian.router.topology.Votes;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.admin.Table;
@@ -41,6 +43,12 @@ final class Diagnosis {
             }
         }
         BackupPlaces.finding(checkups.told()).ifPresent(all::add);
+        Votes votes = new Votes(checkups.topology());
+        for (Region region : checkups.topology().regions()) {
+            if (!votes.areEven(region.id(), node -> checkups.told().containsKey(node.name()))) {
+                all.add(uneven(region));
+            }
+        }
         if (checkups.versions().size() > 1) {
             all.add(mixed(checkups));
         }
@@ -49,6 +57,14 @@ final class Diagnosis {
         }
         all.sort(WORST_FIRST);
         return all;
+    }
+
+    private static Finding uneven(Region region) {
+        return new Finding(
+                Severity.NOTE,
+                "uneven-votes",
+                "some nodes of " + region.id() + " vote in more groups than they need to",
+                "Run 'meridian admin balance', unless that is on purpose.");
     }
 
     private static Finding changing(String change) {

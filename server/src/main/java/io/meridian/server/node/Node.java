@@ -6,6 +6,7 @@ import io.meridian.router.topology.Database;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
 import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Seeding;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.trace.Tracer;
 import io.meridian.server.admin.AdminServer;
@@ -198,13 +199,24 @@ public final class Node implements AutoCloseable {
                     ExitCode.CONFIG,
                     "the cluster has node " + config.node() + " in region " + region + ", not in " + config.region());
         }
+        Seeding seeding = topology.seeding();
         for (Database database : config.catalog().databases()) {
+            GroupId first = seeding.firstGroup(database.home(), database.id());
+            if (!first.equals(database.placement().group())) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        "database '" + database.name() + "' begins in group " + first + " in this cluster, but in "
+                                + database.placement().group() + " by the configuration: give its home the 'groups',"
+                                + " and it the 'group', that the cluster began with");
+            }
             if (topology.findGroup(GroupId.parse(topology.layoutOf(database).main()))
                     .isEmpty()) {
                 throw new StartException(
                         ExitCode.CONFIG,
                         "database '" + database.name() + "' is at home in " + database.home()
-                                + ", which has no group in the cluster: 'bin/meridian admin add-region' comes first");
+                                + ", which has no group " + first + " in the cluster: 'bin/meridian admin "
+                                + (topology.nodesOf(database.home()).isEmpty() ? "add-region" : "add-group")
+                                + "' comes first");
             }
         }
     }

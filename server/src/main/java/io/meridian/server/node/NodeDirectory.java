@@ -2,6 +2,8 @@
 package io.meridian.server.node;
 
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.GroupId;
+import io.meridian.server.catalog.TopologyFile;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.files.FileTrouble;
 import java.io.IOException;
@@ -24,17 +26,22 @@ import java.util.stream.Stream;
 /**
  * The folder of one node, held by this process until closed.
  *
- * <p>A file in it names the cluster, the node, and each database with its number and home. A configuration that
- * contradicts it is refused: else a node could run on another node's entries, or a database could get the keys of
- * another one.
+ * <p>A file in it names the cluster, the node, and each database with its number, home and first group. A
+ * configuration that contradicts it is refused: else a node could run on another node's entries, or a database could
+ * get the keys of another one, or lose its own.
  */
 public final class NodeDirectory implements AutoCloseable {
     /** The version of the folder's layout; a folder with a higher one is refused. */
     static final int FORMAT = 1;
 
+    /** The folder of the replicas. */
+    static final String STORE = "store";
+
     private static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
     private static final String DATABASE = "database.";
+    /** Before the name of a database whose first group has another number than 0. */
+    private static final String GROUP = "group.";
 
     private final Path path;
     private final FileChannel lock;
@@ -126,6 +133,7 @@ public final class NodeDirectory implements AutoCloseable {
             fresh.put("cluster", config.cluster());
             fresh.put("node", config.node().name());
             fresh.putAll(databases(config));
+            noteGroups(fresh, config);
             write(file, fresh);
             return;
         }
@@ -135,6 +143,8 @@ public final class NodeDirectory implements AutoCloseable {
         require(path, found, "node", config.node().name());
         Map<String, String> merged = new LinkedHashMap<>(found);
         merged.putAll(checkDatabases(path, found, databases(config)));
+        checkGroups(path, found, config);
+        noteGroups(merged, config);
         if (!merged.equals(found)) {
             write(file, merged);
         }
@@ -218,6 +228,34 @@ public final class NodeDirectory implements AutoCloseable {
             }
         }
         return configured;
+    }
+
+    private static void noteGroups(Map<String, String> identity, NodeConfig config) {
+        for (Database database : config.catalog().databases()) {
+            int number = database.placement().group().shard();
+            identity.compute(GROUP + database.name(), (_, _) -> number == 0 ? null : Integer.toString(number));
+        }
+    }
+
+    /**
+     * Refuses a database whose first group has changed, from the first replica until the node has the cluster's
+     * topology. Before that a mistake may be put right; afterwards the topology decides, and not what was noted here.
+     */
+    private static void checkGroups(Path path, Map<String, String> found, NodeConfig config) throws StartException {
+        if (!Files.exists(path.resolve(STORE)) || new TopologyFile(path).exists()) {
+            return;
+        }
+        for (Database database : config.catalog().databases()) {
+            GroupId first = database.placement().group();
+            String before = first.home() + "/" + found.getOrDefault(GROUP + database.name(), "0");
+            if (found.containsKey(DATABASE + database.name()) && !before.equals(first.toString())) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        "database '" + database.name() + "' has begun in group " + before + " in the data directory "
+                                + path + ", but the configuration has " + first
+                                + ": neither 'groups' nor 'group' can change");
+            }
+        }
     }
 
     private static Map<String, String> read(Path file) throws IOException, StartException {

@@ -116,13 +116,14 @@ final class NodeReplicas {
         return nodes.stream().map(NodeId::name).toList();
     }
 
-    /** The configuration's choice; else, where the voters are in several regions, the first one at home. */
+    /** The configuration's choice; else the topology's; else, of voters in several regions, the first one at home. */
     private Optional<String> preferredLeader(Group group, Topology topology) {
         List<NodeId> atHome = group.voters().stream()
                 .filter(voter -> topology.node(voter).region().equals(group.home()))
                 .toList();
         return config.preferredLeader(group.home())
                 .filter(group::isVoter)
+                .or(() -> topology.leaderOf(group.id()))
                 .or(() ->
                         atHome.size() < group.voters().size() ? atHome.stream().findFirst() : Optional.empty())
                 .map(NodeId::name);

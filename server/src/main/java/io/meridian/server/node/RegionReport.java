@@ -44,8 +44,8 @@ final class RegionReport {
     /**
      * The region as a client is told that has connected in this way.
      *
-     * <p>The master is the node that leads the region's group: other nodes send it all writes, and the whole region
-     * agrees on it. While nobody leads, it is the first node that is up.
+     * <p>The master is the node that leads the region's first group: other nodes send it that group's writes, and the
+     * whole region agrees on it. While nobody leads, it is the first node that is up.
      */
     Shard shard(Session.Caller caller) {
         Topology now = topology.get();

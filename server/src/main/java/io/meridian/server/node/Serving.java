@@ -164,7 +164,7 @@ public final class Serving implements AutoCloseable {
         try {
             this.transport = opened(PeerTransport.open(self, shared.addresses(), peers, shared.peerThreads(), options));
             this.store = opened(Store.open(
-                    new StoreOptions(config.cluster(), node, config.data().resolve("store"), tuning()),
+                    new StoreOptions(config.cluster(), node, config.data().resolve(NodeDirectory.STORE), tuning()),
                     transport,
                     peers,
                     AllCommands.TABLE));

@@ -138,6 +138,19 @@ final class NodeDirectoryTest {
         refuses(other, ExitCode.CONFIG, "database 'default' has id and home '0 us' in the data directory");
     }
 
+    @Test
+    void aDatabaseKeepsItsFirstGroupOnceThereAreReplicas() throws Exception {
+        NodeConfig one = config("us-1", "  second: {home: us}\n");
+        NodeConfig two = parse(Configs.alone("us-1", data()).replace("us: {nodes", "us: {groups: 2, nodes")
+                + "  second: {home: us}\n");
+        NodeDirectory.open(one).close();
+        NodeDirectory.open(two).close();
+        Files.createDirectory(data().resolve(NodeDirectory.STORE));
+
+        refuses(one, ExitCode.CONFIG, "database 'second' has begun in group us/1");
+        NodeDirectory.open(two).close();
+    }
+
     private static void refuses(NodeConfig config, int exitCode, String why) {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> NodeDirectory.open(config).close())

@@ -8,10 +8,15 @@ import java.util.List;
  *
  * @param regions the first is the home of the default database; each other one is the home of a database of its own
  * name
+ * @param groups of the first region, each with a database; 0 leaves the setting out
  * @param roundTripMillis between any two regions
  * @param settings further lines of every node's configuration file
  */
-public record ClusterPlan(List<String> regions, int nodesPerRegion, long roundTripMillis, String settings) {
+public record ClusterPlan(List<String> regions, int nodesPerRegion, int groups, long roundTripMillis, String settings) {
+    public ClusterPlan(List<String> regions, int nodesPerRegion, long roundTripMillis, String settings) {
+        this(regions, nodesPerRegion, 0, roundTripMillis, settings);
+    }
+
     /** One region, and no delay. */
     public static ClusterPlan oneRegion(int nodes) {
         return new ClusterPlan(List.of("us"), nodes, 0, "");
@@ -23,11 +28,16 @@ public record ClusterPlan(List<String> regions, int nodesPerRegion, long roundTr
     }
 
     public ClusterPlan withRoundTripMillis(long millis) {
-        return new ClusterPlan(regions, nodesPerRegion, millis, settings);
+        return new ClusterPlan(regions, nodesPerRegion, groups, millis, settings);
+    }
+
+    /** The default database is in the first group; that of group n, and the word in its token, is {@code in-n}. */
+    public ClusterPlan withGroups(int count) {
+        return new ClusterPlan(regions, nodesPerRegion, count, roundTripMillis, settings);
     }
 
     public ClusterPlan with(String more) {
-        return new ClusterPlan(regions, nodesPerRegion, roundTripMillis, settings + more + "\n");
+        return new ClusterPlan(regions, nodesPerRegion, groups, roundTripMillis, settings + more + "\n");
     }
 
     /** Whether the settings give the cluster another name than "test". */

@@ -198,6 +198,9 @@ public final class LocalCluster implements AutoCloseable {
             yaml.append("  ").append(region).append(":\n");
             addAddresses("nodes", nodes, peerPorts, yaml);
             addAddresses("resp", nodes, respPorts, yaml);
+            if (plan.groups() > 0 && region.equals(plan.regions().getFirst())) {
+                yaml.append("    groups: ").append(plan.groups()).append('\n');
+            }
         });
         yaml.append("join:\n  accept: true\n");
         if (newcomers.getOrDefault(name, false)) {
@@ -210,6 +213,11 @@ public final class LocalCluster implements AutoCloseable {
             yaml.append("  ").append(database).append(":\n    id: ").append(i).append("\n    home: ");
             yaml.append(region).append("\n    users:\n      default: {token: ").append(token(region));
             yaml.append("}\n      reader: {token: ").append(token(region)).append("-reader, read-only: true}\n");
+        }
+        for (int group = 1; group < plan.groups(); group++) {
+            yaml.append("  in-%d: {id: %d, home: %s, users: {default: {token: %s}}}\n"
+                    .formatted(
+                            group, 100 * plan.groups() + group, plan.regions().getFirst(), token("in-" + group)));
         }
         return yaml.append(plan.settings()).toString();
     }

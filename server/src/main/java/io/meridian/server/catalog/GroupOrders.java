@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.catalog;
+
+import io.meridian.router.topology.Group;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.Region;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
+import io.meridian.server.admin.Order;
+import io.meridian.server.admin.Orders;
+import io.meridian.server.admin.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * The orders that add and remove groups, and spread their votes; docs/groups.md has their parameters.
+ *
+ * @param isNeeded whether a group has databases or keys
+ */
+record GroupOrders(Changes changes, BiPredicate<Group, Survey> isNeeded) {
+    void addTo(Orders orders) {
+        orders.add("add-group", Order.Right.ADMIN, this::addGroup);
+        orders.add("remove-group", Order.Right.ADMIN, this::removeGroup);
+        orders.add("balance", Order.Right.ADMIN, this::balance);
+    }
+
+    private Outcome addGroup(Order.Request request) {
+        RegionId region = new RegionId(request.one("region"));
+        List<NodeId> voters = request.all("voter").stream().map(NodeId::new).toList();
+        Changes.Wish wish = TopologyOrders.wish(request, "add a group to " + region);
+        if (wish.run().isEmpty() && !wish.isDryRun()) {
+            throw new IllegalArgumentException("the parameter 'run' is missing: each repetition would add a group");
+        }
+        return changes.make(wish, (edit, survey) -> {
+            requireRegion(region, survey.topology());
+            var _ = edit.addGroup(region, voters, survey::answers);
+        });
+    }
+
+    private Outcome removeGroup(Order.Request request) {
+        GroupId id = GroupId.parse(request.one("group"));
+        return changes.make(
+                TopologyOrders.wish(request, "remove group " + id),
+                (edit, survey) -> edit.removeGroup(id, group -> isNeeded.test(group, survey)));
+    }
+
+    private Outcome balance(Order.Request request) {
+        Optional<RegionId> named = request.optional("region").map(RegionId::new);
+        String description =
+                "balance the votes" + named.map(region -> " of " + region).orElse("");
+        return changes.makeInRounds(TopologyOrders.wish(request, description), (edit, survey) -> {
+            if (named.isPresent()) {
+                requireRegion(named.get(), survey.topology());
+            }
+            List<RegionId> regions = named.map(List::of)
+                    .orElseGet(() ->
+                            survey.topology().regions().stream().map(Region::id).toList());
+            boolean goesOn = true;
+            while (goesOn) {
+                // A dry run shows where all rounds lead.
+                goesOn = edit.balanceOnce(regions, survey::answers) && request.isDryRun();
+            }
+        });
+    }
+
+    private static void requireRegion(RegionId region, Topology topology) throws RefusedException {
+        if (topology.nodesOf(region).isEmpty()) {
+            throw new RefusedException("the cluster has no region " + region);
+        }
+    }
+}

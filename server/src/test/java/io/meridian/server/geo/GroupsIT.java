@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.geo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.Votes;
+import io.meridian.server.backup.BackupReader;
+import io.meridian.server.config.ConfigException;
+import io.meridian.server.config.ConfigLoader;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.node.Node;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import io.meridian.store.Replica;
+import io.meridian.store.backup.Goal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A region with several groups grows and shrinks while a client writes, who sees no error. */
+final class GroupsIT {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void votesAndLeadersSpreadOverTheNodesThatThereAre() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(3)
+                .withGroups(3)
+                // A slow machine may take long for an election.
+                .with("timeouts: {request: 40s}\nraft: {election: 500ms}")
+                .with("backup: {folder: " + Files.createDirectory(folder.resolve("saved")) + "}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster);
+                Appender appender = new Appender(cluster, "us-1", "list")) {
+            assertThat(inSecondGroup(cluster, "us-1", "SET k v")).isEqualTo("OK");
+            cluster.startNew(true, "us-4");
+            Await.until(
+                    "each first node leads one group",
+                    () -> plan.nodes().stream()
+                            .allMatch(node -> cluster.node(node).store().replicas().stream()
+                                            .filter(Replica::isLeader)
+                                            .count()
+                                    == 1));
+            cluster.awaitServing();
+            assertThat(operator.carryOut("us-2", "balance?dry-run")).containsPattern("us-4 .* us/\\d.+us/\\d");
+            assertThat(votes(cluster)).containsExactly(3, 3, 3, 0);
+
+            operator.carryOut("us-2", "balance?run=1");
+            assertThat(votes(cluster)).containsExactlyInAnyOrder(3, 2, 2, 2);
+            operator.carryOut("us-2", "add-group?region=us&run=2");
+            assertThat(votes(cluster)).containsOnly(3);
+            assertThat(operator.refusal("us-2", "remove-group?group=us/2")).contains("has databases");
+            operator.carryOut("us-2", "remove-group?group=us/3");
+            operator.carryOut("us-2", "remove-node?name=us-3");
+            assertThat(votes(cluster)).containsExactly(3, 3, 3);
+            assertThat(cluster.node("us-2").store().replica("us/3")).isEmpty();
+
+            appender.awaitMore();
+            var _ = appender.end();
+            assertThat(inSecondGroup(cluster, "us-4", "APPEND k w")).isEqualTo("2");
+            assertThat(cluster.node("us-2").topology().findGroup(GroupId.parse("us/3")))
+                    .isEmpty();
+
+            operator.carryOut("us-2", "backup?run=3");
+            String file = cluster.configuration("us-2");
+            String withOneGroup = file.replace("    groups: 3\n", "");
+            assertThat(restorable(file)).contains("this would be restored", "us/1 ");
+            assertThat(restorable(withOneGroup)).contains("nothing was restored", "'in-1'");
+            cluster.stop("us-2");
+            assertThatThrownBy(() -> Node.start(parse(withOneGroup)).close())
+                    .hasMessageContaining("database 'in-1' begins in group us/1 in this cluster, but in us/0");
+        }
+    }
+
+    private static String inSecondGroup(LocalCluster cluster, String node, String line) {
+        try (Client client = Client.open(node, cluster.resp(node), 3, "default", LocalCluster.token("in-1"))) {
+            return client.run(line);
+        }
+    }
+
+    private static List<Integer> votes(LocalCluster cluster) {
+        Topology topology = cluster.node("us-2").topology();
+        Votes votes = new Votes(topology);
+        return topology.nodes().stream().map(node -> votes.of(node.id())).toList();
+    }
+
+    private NodeConfig parse(String file) throws ConfigException {
+        return ConfigLoader.parse("node.yaml", file, folder, Map.of()).config();
+    }
+
+    /** What a dry run of a restore says. */
+    private String restorable(String file) throws ConfigException {
+        BackupReader.Wish all = new BackupReader.Wish(Goal.NEWEST, Optional.empty(), Optional.empty());
+        return BackupReader.with(
+                        parse(file),
+                        Optional.empty(),
+                        (_, _, _) -> {},
+                        reader -> reader.restore(all, folder.resolve("restored"), true))
+                .text();
+    }
+}
