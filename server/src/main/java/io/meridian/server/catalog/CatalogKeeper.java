@@ -296,7 +296,9 @@ public final class CatalogKeeper implements AutoCloseable {
             Survey survey = survey(false);
             if (survey.topology().record().getChange().getIsUnderWay()
                     && survey.awaited().isEmpty()) {
-                proposeHere(TopologyEdit.completed(survey.topology()).record()).join();
+                proposeHere(TopologyEdit.completed(survey.topology(), survey::isSettled)
+                                .record())
+                        .join();
             }
         }
     }

@@ -63,7 +63,28 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
 
     /** How many things the change that is under way waits for at most. */
     int steps() {
-        return topology.groups().size() + topology.record().getChange().getAwaitedCount();
+        return concerned().size() + topology.record().getChange().getAwaitedCount();
+    }
+
+    /** The groups that the change under way waits for: of a fail-over its own, for others may be lost too; else all. */
+    private List<Group> concerned() {
+        List<Group> failedOver = topology.groups().stream()
+                .filter(group -> group.lineage().getEpoch().getNumber() == topology.version())
+                .toList();
+        return failedOver.isEmpty() ? topology.groups() : failedOver;
+    }
+
+    /** Whether a group has a leader, and the members that the topology names. */
+    boolean isSettled(Group group) {
+        return awaits(group).isEmpty();
+    }
+
+    private String awaits(Group group) {
+        return leaderOf(group)
+                .flatMap(leader -> of(leader, group))
+                .filter(report -> report.getVersion() >= topology.version())
+                .map(ReplicaReport::getAwaits)
+                .orElse("waits for a leader");
     }
 
     /** What the change that is under way still waits for, a line each; none once it is complete. */
@@ -73,14 +94,9 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
                 .filter(move -> move.getDescription()
                         .equals(topology.record().getChange().getDescription()))
                 .ifPresent(move -> lines.add("the leader of group " + move.getTarget() + " sees to the move"));
-        for (Group group : topology.groups()) {
-            String awaits = leaderOf(group)
-                    .flatMap(leader -> of(leader, group))
-                    .filter(report -> report.getVersion() >= topology.version())
-                    .map(ReplicaReport::getAwaits)
-                    .orElse("waits for a leader");
-            if (!awaits.isEmpty()) {
-                lines.add("group " + group.id() + ": " + awaits);
+        for (Group group : concerned()) {
+            if (!isSettled(group)) {
+                lines.add("group " + group.id() + ": " + awaits(group));
             }
         }
         for (String name : topology.record().getChange().getAwaitedList()) {
@@ -88,7 +104,7 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
             if (!answers(node)) {
                 lines.add("node " + node + " does not answer at "
                         + topology.node(node).peer() + ": is it started?");
-            } else if (!topology.groups().stream().allMatch(group -> hasCaughtUp(node, group))) {
+            } else if (!concerned().stream().allMatch(group -> hasCaughtUp(node, group))) {
                 lines.add("node " + node + " catches up");
             }
         }

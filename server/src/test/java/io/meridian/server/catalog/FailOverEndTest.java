@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.proto.Epoch;
+import io.meridian.proto.ReplicaReport;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.HostPort;
+import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.Region;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Regions eu and us are lost, and only eu is failed over, to ap. */
+final class FailOverEndTest {
+    private static final NodeId SURVIVOR = new NodeId("ap-1");
+    private static final GroupId FAILED_OVER = GroupId.parse("eu/0");
+    private static final GroupId LOST = GroupId.parse("us/0");
+    private static final Topology SEED =
+            new Topology("test", List.of(region("ap", "ap-1"), region("eu", "eu-1"), region("us", "us-1", "us-2")));
+
+    private static Region region(String name, String... nodes) {
+        RegionId id = new RegionId(name);
+        return new Region(
+                id,
+                Stream.of(nodes)
+                        .map(node -> new NodeAddress(new NodeId(node), id, new HostPort(node, 7400)))
+                        .toList());
+    }
+
+    private static Topology failedOver(Topology before, GroupId group) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        edit.moveHome(group, new RegionId("ap"), _ -> true);
+        edit.beginEpoch(group, Epoch.newBuilder().setSource(SURVIVOR.name()).build());
+        return edit.ordered("fail over", "", _ -> false);
+    }
+
+    private static Survey whereItLeads(Topology topology, String... groups) {
+        List<ReplicaReport> reports = Stream.of(groups)
+                .map(group -> ReplicaReport.newBuilder()
+                        .setGroup(group)
+                        .setVersion(topology.version())
+                        .setEpoch(topology.group(GroupId.parse(group))
+                                .lineage()
+                                .getEpoch()
+                                .getNumber())
+                        .setIsLeader(true)
+                        .setIsServing(true)
+                        .build())
+                .toList();
+        return new Survey(topology, Map.of(SURVIVOR, reports));
+    }
+
+    private static Topology ended(Topology topology) {
+        return TopologyEdit.completed(topology, whereItLeads(topology, "ap/0", "eu/0")::isSettled);
+    }
+
+    @Test
+    void aFailOverWaitsForItsOwnGroupsAndNoOthers() throws Exception {
+        Topology underWay = failedOver(SEED, FAILED_OVER);
+
+        assertThat(whereItLeads(underWay, "ap/0", "eu/0").awaited()).isEmpty();
+        assertThat(whereItLeads(underWay, "ap/0").awaited()).contains("group eu/0: waits for a leader");
+    }
+
+    @Test
+    void anyOtherChangeWaitsForAllGroups() throws Exception {
+        Topology later = new TopologyEdit(ended(failedOver(SEED, FAILED_OVER))).ordered("it", "", _ -> false);
+
+        assertThat(whereItLeads(later, "ap/0", "eu/0").awaited()).containsExactly("group us/0: waits for a leader");
+    }
+
+    @Test
+    void itsEndLeavesAloneAGroupThatHasYetToBeginOrToBeFailedOver() throws Exception {
+        Topology notBegun = ended(failedOver(SEED, FAILED_OVER));
+        Topology twice = ended(failedOver(failedOver(SEED, LOST), FAILED_OVER));
+
+        assertThat(notBegun.group(LOST).lineage().getHasBegun()).isFalse();
+        assertThat(twice.group(LOST).lineage().getEpoch().getSource()).isEqualTo("ap-1");
+        assertThat(twice.group(FAILED_OVER).lineage().getEpoch().getSource()).isEmpty();
+    }
+
+    @Test
+    void aNodeWhoseVoteMayStillBeNeededStaysUntilItIsRemovedAgain() throws Exception {
+        NodeId leaving = new NodeId("us-2");
+        TopologyEdit removal = new TopologyEdit(SEED);
+        removal.removeNode(leaving);
+        Topology after = ended(failedOver(removal.ordered("remove", "", _ -> true), FAILED_OVER));
+        TopologyEdit again = new TopologyEdit(after);
+        again.removeNode(leaving);
+
+        assertThat(after.isLeaving(leaving)).isTrue();
+        assertThat(again.isAny()).isTrue();
+    }
+}
