@@ -19,6 +19,11 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-geo-router</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-resp-frontend</artifactId>
       <version>${project.version}</version>
     </dependency>

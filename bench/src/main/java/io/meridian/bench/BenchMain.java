@@ -3,6 +3,7 @@ package io.meridian.bench;
 
 import io.meridian.bench.compare.CompareCommand;
 import io.meridian.bench.geo.GeoCommand;
+import io.meridian.bench.groups.GroupsCommand;
 import io.meridian.bench.jmh.JmhCommand;
 import io.meridian.bench.scale.HugeCommand;
 import io.meridian.bench.scale.RestartCommand;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             CompareCommand.class,
             GeoCommand.class,
+            GroupsCommand.class,
             ScaleCommand.class,
             HugeCommand.class,
             RestartCommand.class,
@@ -54,6 +56,6 @@ public final class BenchMain implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "a command is missing: compare, geo, scale, huge, restart or jmh");
+                spec.commandLine(), "a command is missing: compare, geo, groups, scale, huge, restart or jmh");
     }
 }

@@ -37,6 +37,8 @@ public final class MeridianRegion implements AutoCloseable {
     private final Map<String, String> environment;
     private final List<Node> nodes;
     private final Network network;
+    // Of the home region, each with a database.
+    private final int groups;
 
     /** The way between regions. */
     @FunctionalInterface
@@ -70,6 +72,11 @@ public final class MeridianRegion implements AutoCloseable {
             return new Target(resp, "default", TOKEN);
         }
 
+        /** The database in the home region's group of this number. */
+        public Target target(int group) {
+            return new Target(resp, "default", token(group));
+        }
+
         public int restPort() {
             return rest;
         }
@@ -80,6 +87,11 @@ public final class MeridianRegion implements AutoCloseable {
     }
 
     private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network) {
+        this(launcher, folder, javaOpts, nodes, network, 1);
+    }
+
+    private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network, int groups) {
+        this.groups = groups;
         this.launcher = launcher;
         this.folder = folder;
         this.environment = javaOpts.isEmpty() ? Map.of() : Map.of("MERIDIAN_JAVA_OPTS", javaOpts);
@@ -138,6 +150,24 @@ public final class MeridianRegion implements AutoCloseable {
                 new MeridianRegion(launcher, folder.toAbsolutePath(), javaOpts, List.copyOf(nodes), network), false);
     }
 
+    /** Starts the home region alone, with several groups of three voters; {@link #leader} is that of the first. */
+    public static MeridianRegion startWithGroups(int nodes, int groups, Path launcher, Path folder, String javaOpts)
+            throws IOException, InterruptedException {
+        return start(
+                new MeridianRegion(
+                        launcher,
+                        folder.toAbsolutePath(),
+                        javaOpts,
+                        newNodes(HOME, nodes),
+                        (_, _, port) -> port,
+                        groups),
+                false);
+    }
+
+    private static String token(int group) {
+        return group == 0 ? TOKEN : TOKEN + "-" + group;
+    }
+
     private static List<Node> newNodes(String region, int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(i -> new Node(region, i))
@@ -152,7 +182,9 @@ public final class MeridianRegion implements AutoCloseable {
             for (Node node : nodes) {
                 Files.writeString(
                         region.configuration(node),
-                        region.yaml(node) + (region.voters().size() == 1 ? PATIENT : ""));
+                        region.yaml(node)
+                                + region.furtherDatabases()
+                                + (region.voters().size() == 1 ? PATIENT : ""));
             }
             if (hasCertificates) {
                 region.certify();
@@ -204,6 +236,14 @@ public final class MeridianRegion implements AutoCloseable {
                         TOKEN);
     }
 
+    /** Its id puts each into a group of its own. */
+    private String furtherDatabases() {
+        return IntStream.range(1, groups)
+                .mapToObj(group -> "  in-%d: {id: %d, home: %s, users: {default: {token: %s}}}\n"
+                        .formatted(group, group, HOME, token(group)))
+                .collect(Collectors.joining());
+    }
+
     /** Makes certificates for all nodes, and has the configurations name them. */
     private void certify() throws IOException, InterruptedException {
         Path certificates = folder.resolve("certs");
@@ -236,7 +276,8 @@ public final class MeridianRegion implements AutoCloseable {
     private String regionLine(String region, Node reader) {
         return nodesOf(region).stream()
                 .map(node -> node.name + ": \"127.0.0.1:" + network.portTo(reader.region, region, node.peer) + '"')
-                .collect(Collectors.joining(", ", "  " + region + ": {nodes: {", "}}"));
+                .collect(Collectors.joining(
+                        ", ", "  " + region + ": {nodes: {", groups == 1 ? "}}" : "}, groups: " + groups + "}"));
     }
 
     /** Starts a node; does not wait for it. */
@@ -293,7 +334,7 @@ public final class MeridianRegion implements AutoCloseable {
         Await.until("a leader", PATIENCE, () -> {
             for (Node node : voters()) {
                 node.process.requireAlive();
-                if (groupLine(node).contains("role=leader")) {
+                if (groupLine(node, 0).contains("role=leader")) {
                     leader[0] = node;
                     return true;
                 }
@@ -303,12 +344,20 @@ public final class MeridianRegion implements AutoCloseable {
         return leader[0];
     }
 
-    private static String groupLine(Node node) throws IOException {
+    /** Returns once a node leads the home region's group of this number. */
+    public void awaitLeads(Node node, int group) throws InterruptedException {
+        Await.until(node.name + " to lead group " + group, PATIENCE, () -> {
+            node.process.requireAlive();
+            return groupLine(node, group).contains("role=leader");
+        });
+    }
+
+    private static String groupLine(Node node, int group) throws IOException {
         try (RespClient client = RespClient.open(node.target(), TIMEOUT)) {
             return client.call("INFO", "meridian")
                     .orElse("")
                     .lines()
-                    .filter(line -> line.startsWith("group") && line.contains("name=" + HOME + "/"))
+                    .filter(line -> line.startsWith("group") && line.contains("name=" + HOME + "/" + group + ","))
                     .findFirst()
                     .orElse("");
         }

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.groups;
+
+import io.meridian.bench.load.RespLoad;
+import io.meridian.bench.machine.Machine;
+import io.meridian.bench.machine.MeasuringOptions;
+import io.meridian.bench.machine.NoisyMachineException;
+import io.meridian.bench.machine.Reading;
+import io.meridian.bench.system.Folders;
+import io.meridian.bench.system.MeridianRegion;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code bin/meridian bench groups}. */
+@Command(
+        name = "groups",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Starts a region with four groups, and writes to one, two and four of them in turns. Prints the writes a"
+                    + " second and the processor time for a write, by node and by role. Takes about three minutes.",
+            "The status is 0, or 75 when other processes disturbed."
+        })
+public final class GroupsCommand implements Callable<Integer> {
+    private static final List<Integer> GROUPS = List.of(1, 2, 4);
+    /** The nodes share the machine, of which each would else take half. */
+    private static final String HEAP = "-Xms256m -Xmx1g ";
+
+    private static final int CONNECTIONS = 16;
+    private static final int VALUE_BYTES = 100;
+    private static final int KEYS = 10_000;
+    private static final int SIMULATED_MAX = 500;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--seconds", description = "How long each turn takes. Default: 6.")
+    private int seconds = 6;
+
+    @Option(names = "--rounds", description = "How many turns each number of groups gets. Default: 3.")
+    private int rounds = 3;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Of writes that do not count. Default: 60.")
+    private int warmUpSeconds = 60;
+
+    @Option(
+            names = "--nodes",
+            description = "From 4; with more, what a learner costs the leader shows better. Default: 4.")
+    private int nodes = 4;
+
+    @Option(names = "--pipeline", description = "How many writes a connection sends at once. Default: 16.")
+    private int pipeline = 16;
+
+    @Option(
+            names = "--simulate",
+            paramLabel = "NODES",
+            description = "Then works out from these costs what a region takes while it grows to so many nodes.")
+    private @Nullable Integer simulated;
+
+    @Option(
+            names = "--costs",
+            paramLabel = "LEADER,FOLLOWER,LEARNER,FEEDING",
+            description =
+                    "With --simulate: measures nothing, and takes these microseconds, as an earlier run has printed them.")
+    private @Nullable String givenCosts;
+
+    @Mixin
+    private MeasuringOptions measuring;
+
+    private boolean isDisturbed;
+
+    // picocli fills the fields in.
+    @SuppressWarnings("NullAway.Init")
+    public GroupsCommand() {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, RefusedException {
+        checkOptions();
+        Costs costs;
+        try {
+            costs = givenCosts == null ? measure() : parsed(givenCosts);
+        } catch (NoisyMachineException e) {
+            spec.commandLine().getErr().println("meridian bench: " + e.getMessage());
+            return NoisyMachineException.STATUS;
+        }
+        if (simulated != null) {
+            simulate(costs, simulated);
+        }
+        return isDisturbed && !measuring.quiet().isForced() ? NoisyMachineException.STATUS : 0;
+    }
+
+    private void checkOptions() {
+        if (seconds < 1 || rounds < 1 || warmUpSeconds < 1 || pipeline < 1 || nodes < GROUPS.getLast()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--seconds, --rounds, --warm-up and --pipeline are 1 at least, --nodes is 4");
+        }
+        if (simulated == null ? givenCosts != null : simulated < Simulation.NODES_MIN || simulated > SIMULATED_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--simulate is wanted with " + Simulation.NODES_MIN + " to " + SIMULATED_MAX + " nodes");
+        }
+    }
+
+    private Costs parsed(String text) {
+        try {
+            return Costs.parse(text);
+        } catch (IllegalArgumentException refused) {
+            throw new ParameterException(spec.commandLine(), "--costs: " + refused.getMessage(), refused);
+        }
+    }
+
+    private Costs measure() throws IOException, InterruptedException {
+        Path root = Path.of(System.getProperty("meridian.root", "")).toAbsolutePath();
+        Path launcher = root.resolve("server/target/meridian/bin/meridian");
+        Path folder = root.resolve("bench/target/groups");
+        measuring.quiet().await();
+        Folders.delete(folder);
+        print("%s", Machine.description());
+        print(
+                "%d processes and the load share these cores. Each group that is written to has %d connections at",
+                nodes, CONNECTIONS);
+        print("its leader, which send %d SETs of %d B at a time. Starting and warming up ...", pipeline, VALUE_BYTES);
+        Topology topology = Simulation.seeded(nodes, GROUPS.getLast());
+        RespLoad.Shape shape = new RespLoad.Shape(
+                List.of(RespLoad.Verb.SET), CONNECTIONS, pipeline, VALUE_BYTES, KEYS, RespLoad.Order.RANDOM);
+        Costs costs;
+        try (MeridianRegion region = MeridianRegion.startWithGroups(
+                nodes, GROUPS.getLast(), launcher, folder, HEAP + measuring.javaOpts())) {
+            costs = measure(new GroupTrials(region, topology, shape));
+        }
+        // Not after a failure: the nodes' logs are there.
+        Folders.delete(folder);
+        return costs;
+    }
+
+    private Costs measure(GroupTrials trials) throws IOException, InterruptedException {
+        var _ = trials.write(GROUPS.getLast(), Duration.ofSeconds(warmUpSeconds));
+        Reading before = Machine.read(List.of());
+        NavigableMap<Integer, Tally> tallies = new TreeMap<>();
+        for (int round = 0; round < rounds; round++) {
+            // One group last: it is compared with what follows.
+            for (int groups : GROUPS.reversed()) {
+                tallies.merge(groups, trials.write(groups, Duration.ofSeconds(seconds)), Tally::plus);
+            }
+        }
+        trials.stopLearners();
+        Tally withoutLearners = trials.write(1, Duration.ofSeconds(seconds).multipliedBy(rounds));
+        isDisturbed = !measuring.quiet().accepts(before.until(Machine.read(List.of())));
+        Costs costs = trials.costs(tallies.firstEntry().getValue(), withoutLearners);
+        report(tallies, costs, trials.topology());
+        return costs;
+    }
+
+    private void report(NavigableMap<Integer, Tally> tallies, Costs costs, Topology topology) {
+        Tally one = tallies.firstEntry().getValue();
+        print("%nGROUPS   WRITES/S   RATIO   ALL NODES   BUSIEST NODE   BY THE ROLES   RATIO ON OWN MACHINES");
+        tallies.forEach((groups, tally) -> print(
+                "%6d  %,9.0f  %6.2f  %7.2f us  %10.2f us  %10.2f us  %22.2f",
+                groups,
+                tally.perSecond(),
+                tally.perSecond() / one.perSecond(),
+                tally.costOnAll(),
+                tally.costOnBusiest(),
+                costs.ofBusiest(topology, topology.groups().subList(0, groups)),
+                one.costOnBusiest() / tally.costOnBusiest()));
+        print(
+                "Times are processor time for a write. 'By the roles' is what the costs below make of the busiest node's.");
+        print("The last ratio is not measured: it follows from the busiest node's time, if no node shared its cores.");
+        print("%nROLE, WITH ONE GROUP           A WRITE   RATIO");
+        role("leader with two followers", costs.leader(), costs);
+        role("follower", costs.follower(), costs);
+        role("learner", costs.learner(), costs);
+        role("leader, for each learner", costs.feeding(), costs);
+        print("For a simulation: --costs %s", costs.text());
+        if (isDisturbed) {
+            print("Not valid: others used the machine.");
+        }
+    }
+
+    private void role(String name, double micros, Costs costs) {
+        print("%-27s %7.2f us  %6.2f", name, micros, micros / costs.leader());
+    }
+
+    private void simulate(Costs costs, int nodesMax) throws RefusedException {
+        List<Simulation.Size> sparse = Simulation.grow(costs, nodesMax, 3);
+        Simulation.Size base = sparse.getFirst();
+        print("%nSimulated: writes a second for each core that a node has. Ratios are to three nodes with one group.");
+        print("%nA group for every three nodes:%n%s", Simulation.HEADING);
+        sparse.forEach(size -> print("%s", size.line(base)));
+        print("%nA group for each node, as far as a region may have so many:%n%s", Simulation.HEADING);
+        Simulation.grow(costs, nodesMax, 1).forEach(size -> print("%s", size.line(base)));
+        print(
+                "%nEach node applies every write, and is sent it by the leader. So the ratio levels off: at about %.2f.",
+                costs.leader() / (costs.learner() + costs.feeding()));
+        print("The last column is what groups without learners would take. Meridian has no such groups.");
+    }
+
+    // The annotation that it asks for is of a library that this module does not have.
+    @SuppressWarnings("AnnotateFormatMethod")
+    private void print(String format, Object... values) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(String.format(Locale.ROOT, format, values));
+        out.flush();
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.groups;
+
+import io.meridian.bench.system.MeridianRegion;
+import io.meridian.router.topology.HostPort;
+import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.Region;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Seeding;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
+import io.meridian.router.topology.Votes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Grows a region from three nodes, by the edits that an operator's orders make, and tells at each size how many writes
+ * it takes until its busiest node has used up one core.
+ *
+ * <p>Only processor time counts, and a write costs the same at every size. Disks, network, memory and the heartbeats of
+ * groups can only lower the figures.
+ */
+final class Simulation {
+    static final int NODES_MIN = 3;
+    static final String HEADING = "NODES  GROUPS  MOST VOTES  MOST LEADS   WRITES/S   RATIO   RATIO WITHOUT LEARNERS";
+
+    private static final RegionId HOME = new RegionId(MeridianRegion.HOME);
+
+    private Simulation() {}
+
+    /**
+     * A region of one size.
+     *
+     * @param votesMax of any node, and so leadsMax
+     * @param perSecondWithoutLearners if only a group's voters had replicas, which is not so
+     */
+    record Size(int nodes, int groups, int votesMax, int leadsMax, double perSecond, double perSecondWithoutLearners) {
+        /** @param base what the ratios are to */
+        String line(Size base) {
+            return String.format(
+                    Locale.ROOT,
+                    "%5d  %6d  %10d  %10d  %,9.0f  %6.2f  %23.2f",
+                    nodes,
+                    groups,
+                    votesMax,
+                    leadsMax,
+                    perSecond,
+                    perSecond / base.perSecond,
+                    perSecondWithoutLearners / base.perSecond);
+        }
+    }
+
+    /** The topology that nodes seed whose names are those of {@link MeridianRegion}. */
+    static Topology seeded(int nodes, int groups) {
+        Region region = new Region(
+                HOME, IntStream.rangeClosed(1, nodes).mapToObj(Simulation::node).toList());
+        return new Topology("bench", List.of(region), new Seeding(Map.of(HOME, groups), Map.of()));
+    }
+
+    private static NodeAddress node(int number) {
+        return new NodeAddress(new NodeId(HOME + "-" + number), HOME, new HostPort("127.0.0.1", number));
+    }
+
+    /** The region with three nodes, with twice as many each time, and with all. */
+    static List<Size> grow(Costs costs, int nodes, int nodesPerGroup) throws RefusedException {
+        Topology topology = seeded(NODES_MIN, NODES_MIN / nodesPerGroup);
+        List<Size> sizes = new ArrayList<>(List.of(sizeOf(topology, costs)));
+        while (topology.nodes().size() < nodes) {
+            int doubled = 2 * topology.nodes().size();
+            // No size just below the last one.
+            int next = 4 * doubled > 3 * nodes ? nodes : doubled;
+            topology = grown(topology, next, Math.min(Seeding.GROUPS_MAX, next / nodesPerGroup));
+            sizes.add(sizeOf(topology, costs));
+        }
+        return sizes;
+    }
+
+    private static Topology grown(Topology before, int nodes, int groups) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        for (int number = before.nodes().size() + 1; number <= nodes; number++) {
+            edit.addNode(node(number));
+        }
+        for (int count = before.groups().size(); count < groups; count++) {
+            var _ = edit.addGroup(HOME, List.of(), _ -> true);
+        }
+        Topology now;
+        do {
+            now = TopologyEdit.completed(edit.ordered("grow", "", _ -> true));
+            edit = new TopologyEdit(now);
+        } while (edit.balanceOnce(List.of(HOME), _ -> true));
+        return now;
+    }
+
+    private static Size sizeOf(Topology topology, Costs costs) {
+        Votes votes = new Votes(topology);
+        List<NodeId> nodes = topology.nodes().stream().map(NodeAddress::id).toList();
+        List<NodeId> leaders = topology.groups().stream()
+                .map(group -> Costs.leaderOf(group, topology))
+                .toList();
+        return new Size(
+                nodes.size(),
+                leaders.size(),
+                nodes.stream().mapToInt(votes::of).max().orElseThrow(),
+                nodes.stream()
+                        .mapToInt(node -> Collections.frequency(leaders, node))
+                        .max()
+                        .orElseThrow(),
+                1e6 / costs.ofBusiest(topology, topology.groups()),
+                1e6 / costs.withoutLearners().ofBusiest(topology, topology.groups()));
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.groups;
+
+import io.meridian.router.topology.NodeId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What some time of writing has brought, and taken.
+ *
+ * @param micros the processor time of each node
+ */
+record Tally(long writes, double seconds, Map<NodeId, Double> micros) {
+    Tally plus(Tally other) {
+        Map<NodeId, Double> both = new HashMap<>(micros);
+        other.micros.forEach((node, more) -> both.merge(node, more, Double::sum));
+        return new Tally(writes + other.writes, seconds + other.seconds, both);
+    }
+
+    double perSecond() {
+        return writes / seconds;
+    }
+
+    /** The microseconds for a write on one of these nodes, on average. */
+    double costOn(Collection<NodeId> nodes) {
+        return nodes.stream()
+                        .mapToDouble(node -> micros.getOrDefault(node, 0.0))
+                        .average()
+                        .orElseThrow()
+                / writes;
+    }
+
+    double costOnAll() {
+        return costOn(micros.keySet()) * micros.size();
+    }
+
+    double costOnBusiest() {
+        return Collections.max(micros.values()) / writes;
+    }
+}
