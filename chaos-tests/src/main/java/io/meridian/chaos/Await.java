@@ -6,13 +6,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waits for conditions, never for a time. */
-final class Await {
+public final class Await {
     private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
 
     private Await() {}
 
     /** Checks the condition again and again; true once it holds, false after the deadline. */
-    static boolean until(Duration deadline, BooleanSupplier condition) {
+    public static boolean until(Duration deadline, BooleanSupplier condition) {
         long end = System.nanoTime() + deadline.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {

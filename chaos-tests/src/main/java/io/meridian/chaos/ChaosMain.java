@@ -13,12 +13,15 @@ import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.MemberChanges;
 import io.meridian.chaos.history.HistoryFile;
+import io.meridian.chaos.runbook.Drill;
+import io.meridian.chaos.runbook.Drills;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +109,19 @@ public final class ChaosMain implements Callable<Integer> {
             description = "Disks can be slow and lose power, but not be full. Nodes are processes then; for root.")
     private boolean isOnDevices;
 
+    @Option(
+            names = "--runbook",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Carry out runbooks of docs/operations.md instead: all, or full-disk,hot-key. For root.")
+    private List<String> runbooks = List.of();
+
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "VERSION",
+            description = "Roll an earlier version to this one and back instead: last-tag, a commit, or a launcher.")
+    private @Nullable String earlier;
+
     @Option(names = "--recheck", description = "Only check this history.jsonl again.")
     private @Nullable Path recheck;
 
@@ -125,12 +141,12 @@ public final class ChaosMain implements Callable<Integer> {
         if (recheck != null) {
             return tell(new Report(Checks.of(HistoryFile.read(recheck))));
         }
+        if (!runbooks.isEmpty() || earlier != null) {
+            return tell(drill());
+        }
         checkOptions();
         System.out.println("seed " + seed);
-        Path folder = out == null
-                ? OutFolder.fresh(Distribution.root().resolve("target/chaos"), Long.toString(seed))
-                : OutFolder.empty(out);
-        System.out.println("logs, history and report go to " + folder.toAbsolutePath());
+        Path folder = folder(Long.toString(seed));
         Duration underFaults = Duration.ofMillis((long) (minutes * 60_000));
         if (losesRegions) {
             ClusterLayout layout = ClusterLayout.of(voters, learners).withThirdRegion();
@@ -147,6 +163,42 @@ public final class ChaosMain implements Callable<Integer> {
                     new ChaosScenario.Settings(underFaults, seed, folder, faults(cluster), List.of(), isLateVoter);
             return tell(new ChaosScenario(cluster, settings, changes, System.out::println).run());
         }
+    }
+
+    private Report drill() throws IOException, InterruptedException {
+        Set<String> own = Set.of(earlier == null ? "--runbook" : "--upgrade-from", "--out", "--launcher");
+        if (!spec.commandLine().getParseResult().matchedOptions().stream()
+                .allMatch(option -> own.contains(option.longestName()))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--runbook and --upgrade-from each take only --out and --launcher");
+        }
+        Map<String, Drill> drills = drills();
+        Path start = nodeLauncher();
+        Map<Build, Path> distributions = earlier == null
+                ? Map.of()
+                : Versions.of(EarlierVersion.launcher(Distribution.root(), earlier), start)
+                        .distributions();
+        Path folder = folder(earlier == null ? "runbooks" : "upgrade");
+        return DrillScenario.run(drills, start, distributions, folder, System.out::println);
+    }
+
+    private Map<String, Drill> drills() throws IOException {
+        if (earlier != null) {
+            return Drills.upgrade();
+        }
+        Map<String, Drill> all = Drills.of(Distribution.root());
+        try {
+            return Drills.named(all, runbooks);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Path folder(String name) throws IOException {
+        Path folder =
+                out == null ? OutFolder.fresh(Distribution.root().resolve("target/chaos"), name) : OutFolder.empty(out);
+        System.out.println("logs, history and report go to " + folder.toAbsolutePath());
+        return folder;
     }
 
     private List<Fault> faults(Cluster cluster) {
@@ -223,9 +275,12 @@ public final class ChaosMain implements Callable<Integer> {
     private ProcessCluster processes(ClusterLayout layout, Map<Build, Path> distributions, Path folder)
             throws IOException {
         System.out.println("nodes are processes");
+        return new ProcessCluster(layout, nodeLauncher(), distributions, folder);
+    }
+
+    private Path nodeLauncher() throws IOException {
         Optional<Path> found = launcher == null ? Distribution.launcher() : Optional.of(launcher);
-        Path start = found.orElseThrow(
+        return found.orElseThrow(
                 () -> new IOException("no distribution in server/target: build it first, or name its --launcher"));
-        return new ProcessCluster(layout, start, distributions, folder);
     }
 }

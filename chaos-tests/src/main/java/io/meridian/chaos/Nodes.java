@@ -14,12 +14,16 @@ import java.util.HashSet;
 import java.util.List;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** What every run asks of all nodes, at its beginning and at its end. */
-record Nodes(Cluster cluster) {
+/** What every run asks of all nodes that are members, at its beginning and at its end. */
+record Nodes(Cluster cluster, List<String> members) {
     private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
     private static final Duration QUICK = Duration.ofMillis(250);
     private static final Duration LEVEL_PATIENCE = Duration.ofSeconds(60);
     private static final Duration ASK_PATIENCE = Duration.ofSeconds(5);
+
+    Nodes(Cluster cluster) {
+        this(cluster, cluster.layout().nodes());
+    }
 
     /** Waits until all nodes are ready for work. */
     Verdict awaitReady() {
@@ -45,7 +49,7 @@ record Nodes(Cluster cluster) {
             return false;
         }
         String home = cluster.layout().home() + "/";
-        for (String node : cluster.layout().nodes()) {
+        for (String node : members) {
             try (RespConnection connection = open(node)) {
                 List<ReplicaView> views = MeridianWords.replicas(connection);
                 boolean ready = views.stream().anyMatch(view -> view.group().startsWith(home))
@@ -71,7 +75,7 @@ record Nodes(Cluster cluster) {
     /** Compares the digests once all replicas are at one index, which they reach because nobody writes any more. */
     Verdict sameDigests() {
         List<ReplicaDigest> digests = new ArrayList<>();
-        HashSet<String> nodes = new HashSet<>(cluster.layout().nodes());
+        HashSet<String> nodes = new HashSet<>(members);
         Await.until(LEVEL_PATIENCE, () -> {
             digests.clear();
             digests.addAll(digests());
@@ -82,7 +86,7 @@ record Nodes(Cluster cluster) {
 
     private List<ReplicaDigest> digests() {
         List<ReplicaDigest> digests = new ArrayList<>();
-        for (String node : cluster.layout().nodes()) {
+        for (String node : members) {
             digests.addAll(digestsOf(node));
         }
         return digests;

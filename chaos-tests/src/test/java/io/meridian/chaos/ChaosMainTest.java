@@ -67,5 +67,8 @@ class ChaosMainTest {
         assertThat(ChaosMain.execute("--members", "--containers")).isEqualTo(2);
         assertThat(ChaosMain.execute("--members", "--learners=0")).isEqualTo(2);
         assertThat(ChaosMain.execute("--lost-region", "--only=kill-leader")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--runbook=all", "--minutes=3")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--runbook=all", "--upgrade-from=last-tag"))
+                .isEqualTo(2);
     }
 }

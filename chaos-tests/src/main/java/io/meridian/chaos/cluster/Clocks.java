@@ -82,6 +82,11 @@ public final class Clocks {
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0");
     }
 
+    /** The variables by which a program of this machine goes by the clock of this name. */
+    public Map<String, String> environment(String name) {
+        return environment(name, library, folder);
+    }
+
     /** Makes the node's clock jump to this distance from the right time; a negative one is behind. */
     public synchronized void set(String node, Duration off) {
         if (off.isZero()) {

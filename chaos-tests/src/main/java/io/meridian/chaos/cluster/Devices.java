@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.cluster;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Gives each of the {@link Disks} a real file system on a loop device, which can stall and lose power. */
 public final class Devices {
@@ -62,6 +65,22 @@ public final class Devices {
         Path path = disks.path(node);
         Disks.run("umount", path.toString());
         mount(node);
+    }
+
+    /** Takes all but so much of a disk's free space, by a file that has no name, until that is closed. */
+    public Closeable fill(String node, long freeBytes) throws IOException {
+        Path file = disks.path(node).resolve("ballast");
+        long bytes = Files.getFileStore(disks.path(node)).getUsableSpace() - freeBytes;
+        Disks.run("fallocate", "-l", Long.toString(bytes), file.toString());
+        FileChannel held = FileChannel.open(file);
+        Files.delete(file);
+        return held;
+    }
+
+    /** Lets a process write to a disk so many times a second, until that is closed; empty where Linux cannot. */
+    public Optional<Closeable> throttle(String node, ProcessHandle process, int writesPerSecond) throws IOException {
+        String device = Disks.run("mountpoint", "-d", disks.path(node).toString());
+        return Throttle.of(device, process, writesPerSecond);
     }
 
     /** Lets every write of the node wait for so long; blocks meanwhile. */

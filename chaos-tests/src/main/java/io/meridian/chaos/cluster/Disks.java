@@ -146,8 +146,11 @@ public final class Disks implements AutoCloseable {
         }
     }
 
-    static void run(String... command) {
-        check(Program.run(new ProcessBuilder(command), MOUNT_PATIENCE), String.join(" ", command) + " failed");
+    /** Runs a program that must end well, and gives what it has said. */
+    static String run(String... command) {
+        Cluster.Ended ended = Program.run(new ProcessBuilder(command), MOUNT_PATIENCE);
+        check(ended, String.join(" ", command) + " failed");
+        return ended.said();
     }
 
     private static void check(Cluster.Ended ended, String what) {

@@ -125,7 +125,8 @@ public final class ProcessCluster implements Cluster {
                 .toString();
     }
 
-    private Path configurationFile(String node) {
+    /** The file that a node reads at its start. */
+    public Path configurationFile(String node) {
         return folder.resolve(node + ".yaml");
     }
 
@@ -161,10 +162,7 @@ public final class ProcessCluster implements Cluster {
                 builder.environment()
                         .merge("MERIDIAN_JAVA_OPTS", " -Djdk.net.hosts.file=" + hostsFile(name), String::concat);
             }
-            surroundings
-                    .clocks()
-                    .map(clocks -> Clocks.environment(name, clocks.libraryFile(), clocks.folder()))
-                    .ifPresent(builder.environment()::putAll);
+            surroundings.clocks().map(clocks -> clocks.environment(name)).ifPresent(builder.environment()::putAll);
             node.process = builder.start();
             orphans.add(node.process.pid());
             node.process.getOutputStream().close();
@@ -192,6 +190,14 @@ public final class ProcessCluster implements Cluster {
         words.addAll(List.of("--config", configurationFile(name).toString()));
         ProcessBuilder builder = new ProcessBuilder(words);
         environment(builder.environment());
+        return Program.run(builder, patience);
+    }
+
+    /** Runs a line in bash, in the folder with the configurations, with these variables too. */
+    public Ended shell(String line, Map<String, String> variables, Duration patience) {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(folder.toFile());
+        environment(builder.environment());
+        builder.environment().putAll(variables);
         return Program.run(builder, patience);
     }
 
@@ -301,8 +307,13 @@ public final class ProcessCluster implements Cluster {
         return node(name).configuration.listen().admin();
     }
 
+    /** The address at which a node really listens for the others, without a relay. */
+    public Address peer(String name) {
+        return node(name).configuration.listen().peer();
+    }
+
     /** The process of a node that is not down. */
-    ProcessHandle process(String name) {
+    public ProcessHandle process(String name) {
         return runningProcess(name).toHandle();
     }
 

@@ -40,7 +40,7 @@ public final class Operator {
             return status == 200;
         }
 
-        boolean isUnderWay() {
+        public boolean isUnderWay() {
             return status == 202;
         }
 
@@ -74,10 +74,10 @@ public final class Operator {
         return "set-voters?group=" + cluster.layout().group() + "&voter=" + String.join("&voter=", voters);
     }
 
-    /** Gives an order once: its name, a question mark, and its parameters. */
-    private Said ask(String node, String order) {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + cluster.admin(node) + "/" + order + "&json"))
+    /** Gives an order once: its name, and behind a question mark its parameters, if it has any. */
+    public Said ask(String node, String order) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(
+                        "http://" + cluster.admin(node) + "/" + order + (order.contains("?") ? "&json" : "?json")))
                 .timeout(REPLY)
                 .header("Authorization", "Bearer none")
                 .POST(HttpRequest.BodyPublishers.noBody())

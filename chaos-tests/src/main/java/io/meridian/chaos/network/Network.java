@@ -65,6 +65,11 @@ public final class Network implements AutoCloseable {
         ways.forEach(way -> link(way).mend());
     }
 
+    /** Ends all connections between nodes; they may connect again. */
+    public synchronized void hangUp() {
+        relays.forEach(Relay::hangUp);
+    }
+
     public void pace(Collection<Way> ways, Pace pace) {
         ways.forEach(way -> link(way).pace(pace));
     }

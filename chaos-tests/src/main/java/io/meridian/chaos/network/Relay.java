@@ -99,6 +99,11 @@ final class Relay implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        hangUp();
+    }
+
+    /** Ends the connections that are open now. */
+    void hangUp() {
         open.forEach(Relay::closeQuietly);
     }
 }

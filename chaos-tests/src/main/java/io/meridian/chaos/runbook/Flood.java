@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import io.meridian.chaos.client.Answer;
+import io.meridian.chaos.client.RespConnection;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import redis.clients.jedis.exceptions.JedisException;
+
+/** A client that sends the same commands again and again, and connects again whenever it is thrown out. */
+final class Flood implements AutoCloseable {
+    /** With a hundred commands each time that is several times what the doctor calls busy, and spares the machine. */
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private final AtomicLong answered = new AtomicLong();
+    private final CompletableFuture<Void> client;
+    private volatile String lastError = "";
+    private volatile boolean isOver;
+
+    /** Starts to send a command so many times in each pipeline. */
+    Flood(Supplier<RespConnection> connect, int times, String... command) {
+        List<List<String>> pipeline = Collections.nCopies(times, List.of(command));
+        client = CompletableFuture.runAsync(() -> send(connect, pipeline), Thread::startVirtualThread);
+    }
+
+    private void send(Supplier<RespConnection> connect, List<List<String>> pipeline) {
+        while (goesOn()) {
+            try (RespConnection connection = connect.get()) {
+                while (goesOn() && !(connection.pipeline(pipeline).getLast() instanceof Answer.Lost)) {
+                    answered.addAndGet(pipeline.size());
+                }
+            } catch (JedisException refused) {
+                lastError = String.valueOf(refused.getMessage());
+            }
+        }
+    }
+
+    private boolean goesOn() {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        return !isOver;
+    }
+
+    long answered() {
+        return answered.get();
+    }
+
+    /** Why it could not connect, when it last could not. */
+    String lastError() {
+        return lastError;
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+        client.join();
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import io.meridian.chaos.workload.Appenders;
+import java.util.List;
+
+/** A voter's machine is gone for good, and the spare one takes its place. */
+final class LostNodeDrill implements Drill {
+    private static final String NODE = "us-east-2";
+
+    private final String silent;
+    private final String noSpare;
+    private final Runbook.Command add;
+    private final Runbook.Command setVoters;
+    private final Runbook.Command remove;
+
+    LostNodeDrill(Runbook runbook) {
+        silent = runbook.quote("node-silent");
+        noSpare = runbook.quote("no-spare-voter");
+        add = runbook.command("bin/meridian admin add-node us-east-4", "10.0.0.4:7400");
+        setVoters = runbook.command("bin/meridian admin set-voters");
+        remove = runbook.command("bin/meridian admin remove-node us-east-2");
+    }
+
+    @Override
+    public void run(Site site, Appenders clients) {
+        Signs signs = site.signs();
+
+        String other = site.members().getFirst();
+        site.cluster().kill(NODE);
+        signs.awaitFinding(other, silent, NODE);
+        signs.awaitFinding(other, noSpare, "");
+        site.awaitWrites(clients, List.of(other));
+
+        site.cluster().start(Site.SPARE);
+        site.shell(add.line(site.cluster().peer(Site.SPARE)));
+        site.shell(setVoters.line());
+        site.shell(remove.line());
+        site.replaced(NODE);
+
+        signs.awaitReady(Site.SPARE);
+        signs.awaitMetric(Site.SPARE, "meridian_server_is_learner", "is 0", value -> value == 0);
+    }
+}

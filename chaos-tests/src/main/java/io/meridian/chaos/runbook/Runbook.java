@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** A section of docs/operations.md whose title begins with "A". It knows what its drill has not quoted of it. */
+final class Runbook {
+    private static final Pattern SECTION = Pattern.compile("(?ms)^## A ([^\\n]+)\\n(.*?)(?=^## |\\z)");
+    private static final Pattern SHELL = Pattern.compile("(?s)```sh\\n(.*?)```");
+    private static final Pattern METRIC = Pattern.compile("`(meridian_\\w+)`");
+
+    private final String name;
+    private final String text;
+    private final Set<String> unquoted = new LinkedHashSet<>();
+
+    private Runbook(String name, String text) {
+        this.name = name;
+        this.text = text.replaceAll("\\s+", " ");
+        SHELL.matcher(text)
+                .results()
+                .flatMap(block -> block.group(1).lines())
+                .map(line -> line.replaceFirst("\\s#.*", "").strip())
+                .filter(line -> !line.isEmpty())
+                .forEach(unquoted::add);
+        METRIC.matcher(text).results().forEach(metric -> unquoted.add(metric.group(1)));
+    }
+
+    static List<Runbook> allIn(String page) {
+        return SECTION.matcher(page)
+                .results()
+                .map(section -> new Runbook(section.group(1).replace(' ', '-'), section.group(2)))
+                .toList();
+    }
+
+    /** The title without its article, and with hyphens: {@code full-disk}. */
+    String name() {
+        return name;
+    }
+
+    /** Gives words back that the runbook has as code: a finding, a metric, a line of the log, an error. */
+    String quote(String words) {
+        if (!text.contains("`" + words + "`")) {
+            throw new IllegalStateException("the runbook " + name + " does not say `" + words + "`");
+        }
+        unquoted.remove(words);
+        return words;
+    }
+
+    /**
+     * The first command that begins so, of those that are not quoted yet.
+     *
+     * @param examples parts of it for which an operator puts something else
+     */
+    Command command(String beginning, String... examples) {
+        String line = unquoted.stream()
+                .filter(one ->
+                        one.startsWith(beginning) && Arrays.stream(examples).allMatch(one::contains))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the runbook %s has no command '%s' with %s".formatted(name, beginning, List.of(examples))));
+        unquoted.remove(line);
+        return new Command(line, List.of(examples));
+    }
+
+    /** The commands and metrics that nobody has asked for. */
+    List<String> unquoted() {
+        return List.copyOf(unquoted);
+    }
+
+    /** A line for a shell as the page prints it, and the parts of it that are only examples. */
+    record Command(String printed, List<String> examples) {
+        /** The line with one value in the place of each example. */
+        String line(Object... values) {
+            if (values.length != examples.size()) {
+                throw new IllegalArgumentException(List.of(values) + " for " + examples);
+            }
+            String line = printed;
+            for (int i = 0; i < values.length; i++) {
+                line = line.replace(examples.get(i), values[i].toString());
+            }
+            return line;
+        }
+    }
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.chaos.Await;
+import io.meridian.chaos.cluster.ProcessCluster;
+import io.meridian.chaos.fault.NotHealed;
+import io.meridian.chaos.fault.Operator;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Waits for what an operator can see: findings of the doctor, metrics, and lines of the log. What does not come in
+ * time ends the drill by {@link NotHealed}, with what was seen instead.
+ */
+public final class Signs {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration REPLY = Duration.ofSeconds(10);
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final ProcessCluster cluster;
+    private final Operator operator;
+    private final Consumer<String> log;
+    /** How long each node's log was when the drill began. */
+    private final Map<String, Integer> earlier = new HashMap<>();
+
+    private String lastSeen = "";
+
+    Signs(ProcessCluster cluster, Operator operator, Consumer<String> log) {
+        this.cluster = cluster;
+        this.operator = operator;
+        this.log = log;
+    }
+
+    /** From now on, what the nodes have logged so far does not count. */
+    public void forgetLogs() {
+        cluster.layout()
+                .nodes()
+                .forEach(node -> earlier.put(node, cluster.log(node).length()));
+    }
+
+    /** Notes something for the message of a wait that fails, and gives it back. */
+    <T> T saw(T something) {
+        lastSeen = String.valueOf(something);
+        return something;
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        lastSeen = "nothing";
+        if (!Await.until(PATIENCE, condition)) {
+            throw new NotHealed("not within %d s: %s; last seen: %s".formatted(PATIENCE.toSeconds(), what, lastSeen));
+        }
+        log.accept("  " + what);
+    }
+
+    <T> T find(String what, Supplier<Optional<T>> look) {
+        List<T> found = new ArrayList<>();
+        await(what, () -> look.get().map(found::add).orElse(false));
+        return found.getFirst();
+    }
+
+    /** Ends the drill unless a command has printed these words. */
+    static void require(String printed, String words) {
+        if (!printed.contains(words)) {
+            throw new NotHealed("'" + words + "' is not in what the command has printed:\n" + printed);
+        }
+    }
+
+    Operator.Said order(String node, String order) {
+        return saw(operator.ask(node, order));
+    }
+
+    /**
+     * Waits until the doctor, asked at one node, has a finding, and gives its problem.
+     *
+     * @param about the node that it must name; empty for a finding that names none
+     */
+    String awaitFinding(String asked, String check, String about) {
+        return find(
+                "the doctor finds " + check + (about.isEmpty() ? "" : " on " + about),
+                () -> order(asked, "doctor")
+                        .rows()
+                        .valueStream()
+                        .filter(row ->
+                                isOf(row, check) && row.path("node").asText().equals(about))
+                        .map(row -> row.path("problem").asText())
+                        .findFirst());
+    }
+
+    void awaitNoFinding(String asked, String check) {
+        await("the doctor finds no " + check, () -> findsNone(asked, row -> isOf(row, check)));
+    }
+
+    /** Waits until the doctor finds nothing but notes, and that a disk has hung, which it tells for ten minutes. */
+    public void awaitWell(String asked) {
+        await(
+                "the doctor finds nothing wrong",
+                () -> findsNone(asked, row -> switch (row.path("severity").asText()) {
+                    case "note" -> false;
+                    case "warning" -> !isOf(row, "disk-hangs");
+                    default -> true;
+                }));
+    }
+
+    private boolean findsNone(String asked, Predicate<JsonNode> which) {
+        Operator.Said said = order(asked, "doctor");
+        return said.rows().isArray() && said.rows().valueStream().noneMatch(which);
+    }
+
+    private static boolean isOf(JsonNode row, String check) {
+        return row.path("check").asText().equals(check);
+    }
+
+    /** Waits for a line in a node's log; in the words, an ellipsis stands for anything. */
+    void awaitLog(String node, String words) {
+        Pattern line = Pattern.compile(
+                Arrays.stream(words.split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*")));
+        await(
+                node + " logs '" + words + "'",
+                () -> line.matcher(cluster.log(node)).find(earlier.getOrDefault(node, 0)));
+    }
+
+    /** Waits until a {@link #metric} is as the words say. */
+    void awaitMetric(String node, String name, String words, DoublePredicate is) {
+        await(name + " of " + node + " " + words, () -> is.test(saw(metric(node, name))));
+    }
+
+    /**
+     * A node's metric; where there is one for each group, that of the data's group. NaN where the node tells none.
+     *
+     * @param labels what else the sample must have, as in {@code kind="read"}
+     */
+    double metric(String node, String name, String... labels) {
+        String group = "group=\"" + cluster.layout().group() + '"';
+        return get(node, "/metrics").stream()
+                .flatMap(response -> response.body().lines())
+                .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
+                .filter(line -> !line.contains("group=") || line.contains(group))
+                .filter(line -> Arrays.stream(labels).allMatch(line::contains))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
+    /** Waits until a counter has risen by so much. */
+    void awaitRise(String node, String name, double amount, String... labels) {
+        double before = metric(node, name, labels);
+        await(name + " of " + node + " rises", () -> saw(metric(node, name, labels) - before) >= amount);
+    }
+
+    void awaitReady(String node) {
+        await(
+                node + " is ready",
+                () -> get(node, "/readyz")
+                        .filter(response -> {
+                            saw(response.body());
+                            return response.statusCode() == 200;
+                        })
+                        .isPresent());
+    }
+
+    /** What a node's admin port answers; empty where it does not. */
+    Optional<HttpResponse<String>> get(String node, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + cluster.admin(node) + path))
+                .timeout(REPLY)
+                .build();
+        try {
+            return Optional.of(HTTP.send(request, HttpResponse.BodyHandlers.ofString()));
+        } catch (IOException silent) {
+            saw(silent);
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted during " + path, e);
+        }
+    }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import io.meridian.chaos.client.MeridianWords;
+import io.meridian.chaos.client.RespConnection;
+import io.meridian.chaos.cluster.Clocks;
+import io.meridian.chaos.cluster.Cluster;
+import io.meridian.chaos.cluster.ClusterLayout;
+import io.meridian.chaos.cluster.Devices;
+import io.meridian.chaos.cluster.Disks;
+import io.meridian.chaos.cluster.ProcessCluster;
+import io.meridian.chaos.fault.NotHealed;
+import io.meridian.chaos.fault.Operator;
+import io.meridian.chaos.fault.Roles;
+import io.meridian.chaos.history.Level;
+import io.meridian.chaos.workload.Appenders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * A cluster as its operator has it: a folder with {@code bin/meridian} and a file for each node, and a shell. Nodes
+ * and files have the names that the page gives them.
+ */
+public final class Site {
+    static final String HOME = "us-east";
+    static final String FAR = "eu-west";
+    /** A machine that is no member at first. */
+    static final String SPARE = "us-east-4";
+
+    private static final Duration COMMAND_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration REPLY = Duration.ofSeconds(5);
+    private static final int WRITES = 5;
+
+    private final ProcessCluster cluster;
+    private final Path folder;
+    private final Consumer<String> log;
+    private final Operator operator;
+    private final List<String> members;
+    private final Signs signs;
+    private @Nullable Devices devices;
+
+    /** Takes a cluster of the {@link #layout}, in this folder, that has not been started. */
+    public Site(ProcessCluster cluster, Path launcher, Path folder, Consumer<String> log) throws IOException {
+        this.cluster = cluster;
+        this.folder = folder.toRealPath();
+        this.log = log;
+        this.operator = new Operator(cluster, log);
+        this.members = new ArrayList<>(cluster.layout().without(List.of(SPARE)));
+        this.signs = new Signs(cluster, operator, log);
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("bin")).resolve("meridian"), launcher.toAbsolutePath());
+        for (String node : cluster.layout().nodes()) {
+            // The page is about nodes that save snapshots as seldom as they do by default.
+            configure(node, yaml -> yaml.replaceFirst("(?m)^raft: .*\n", ""));
+        }
+        for (String node : members) {
+            configure(node, yaml -> yaml.replaceFirst(", " + SPARE + ": \"[^\"]*\"", ""));
+        }
+    }
+
+    /** Three voters, the spare machine, and one node far away if a drill needs it. */
+    public static ClusterLayout layout(Collection<Drill> drills) {
+        return ClusterLayout.of(4, drills.stream().anyMatch(Drill::needsAnotherRegion) ? 1 : 0);
+    }
+
+    ProcessCluster cluster() {
+        return cluster;
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    Operator operator() {
+        return operator;
+    }
+
+    public Signs signs() {
+        return signs;
+    }
+
+    public List<String> members() {
+        return List.copyOf(members);
+    }
+
+    /** Notes that the spare machine has taken a node's place. */
+    void replaced(String node) {
+        members.remove(node);
+        members.add(SPARE);
+    }
+
+    /** The members of the home region. */
+    List<String> voters() {
+        return cluster.layout().voters().stream().filter(members::contains).toList();
+    }
+
+    /** Waits until one of the voters leads the data's group. */
+    String leader() {
+        return signs.find(
+                "a voter leads", () -> Roles.of(cluster, this::voters).look().leader());
+    }
+
+    /** The voters that do not lead now. */
+    List<String> followers() {
+        String leader = leader();
+        return voters().stream().filter(node -> !node.equals(leader)).toList();
+    }
+
+    void say(String text) {
+        log.accept("  " + text);
+    }
+
+    /** Changes a node's file, for its next start. */
+    void configure(String node, UnaryOperator<String> change) throws IOException {
+        Path file = cluster.configurationFile(node);
+        Files.writeString(file, change.apply(Files.readString(file)));
+    }
+
+    /** Adds a line to the files of all nodes. */
+    void configure(String line) throws IOException {
+        for (String node : cluster.layout().nodes()) {
+            configure(node, yaml -> yaml + line + "\n");
+        }
+    }
+
+    /** Stops a node by SIGTERM once the cluster can spare it, starts it again, and waits until it is ready. */
+    void restart(String node) {
+        // The far node is the only voter of its region's group, which has no data: the answer would always be no.
+        if (voters().contains(node)) {
+            signs.await(
+                    node + " may be restarted",
+                    () -> signs.order(node, "upgrade?may-restart=" + node).isDone());
+        }
+        cluster.process(node).destroy();
+        if (cluster.awaitEnd(node, COMMAND_PATIENCE).isEmpty()) {
+            throw new NotHealed(node + " does not stop within " + COMMAND_PATIENCE);
+        }
+        cluster.start(node);
+        signs.awaitReady(node);
+    }
+
+    /** Runs a line that must end well, and gives what it has printed. */
+    String shell(String line) {
+        return shell(line, Map.of());
+    }
+
+    String shell(String line, Map<String, String> variables) {
+        say("$ " + line);
+        Cluster.Ended ended = cluster.shell(line, variables, COMMAND_PATIENCE);
+        if (ended.status() != 0) {
+            throw new NotHealed("'" + line + "' has ended with " + ended.status() + ":\n" + ended.said());
+        }
+        return ended.said();
+    }
+
+    /** Runs a line of redis-cli at a node, with the password; an error in reply does not end well. */
+    String redisCli(String node, String line) {
+        return shell(
+                line.replaceFirst(
+                        "^redis-cli", "redis-cli -e -p " + cluster.resp(node).port()),
+                Map.of("REDISCLI_AUTH", cluster.layout().token()));
+    }
+
+    RespConnection open(String node) {
+        return RespConnection.open(cluster.resp(node), cluster.layout().token(), REPLY);
+    }
+
+    /**
+     * Sends a command until its reply, or the error, begins so. Whatever it changes must bear being repeated.
+     *
+     * @param beginning a regular expression
+     */
+    void awaitReply(String node, String beginning, String... command) {
+        Pattern wanted = Pattern.compile(beginning);
+        signs.await(
+                "%s answers %s with %s".formatted(node, String.join(" ", command), beginning),
+                () -> wanted.matcher(signs.saw(reply(node, List.of(command)))).lookingAt());
+    }
+
+    private String reply(String node, List<String> command) {
+        try (RespConnection connection = open(node)) {
+            return connection
+                    .call(command.getFirst(), command.stream().skip(1).toArray(String[]::new))
+                    .map(String::valueOf)
+                    .orElse("nil");
+        } catch (JedisException failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    /** Waits until the clients at each of these nodes have had some more writes acknowledged. */
+    public void awaitWrites(Appenders clients, List<String> nodes) {
+        long since = System.nanoTime();
+        signs.await(nodes + " take writes", () -> clients.haveWritten(nodes, WRITES, since));
+    }
+
+    /** All of a list, by a linearizable read. */
+    public List<String> read(String key) {
+        return signs.find(key + " is read", () -> {
+            try (RespConnection connection = open(members.getFirst())) {
+                MeridianWords.level(connection, Level.LINEARIZABLE);
+                List<?> values = (List<?>) connection.require("LRANGE", key, "0", "-1");
+                return Optional.of(values.stream().map(String::valueOf).toList());
+            } catch (JedisException notYet) {
+                signs.saw(notYet);
+                return Optional.empty();
+            }
+        });
+    }
+
+    Clocks clocks() {
+        return cluster.surroundings().clocks().orElseThrow(() -> new Drill.Impossible("wrong clocks: no libfaketime"));
+    }
+
+    Disks disks() {
+        return cluster.surroundings()
+                .disks()
+                .orElseThrow(() -> new Drill.Impossible("disks: only root can mount them"));
+    }
+
+    /** The voters' disks, as devices; the first call is before the nodes start. */
+    Devices devices() {
+        if (devices == null) {
+            devices = Devices.on(disks(), voters());
+        }
+        return devices;
+    }
+}

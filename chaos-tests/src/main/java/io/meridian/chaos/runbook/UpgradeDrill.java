@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import io.meridian.chaos.cluster.Builds;
+import io.meridian.chaos.cluster.Builds.Build;
+import io.meridian.chaos.workload.Appenders;
+import java.io.IOException;
+import java.util.List;
+
+/** Rolls all nodes from one build to the next and back, with the level held as "Upgrade, and go back" advises. */
+final class UpgradeDrill implements Drill {
+    @Override
+    public boolean needsAnotherRegion() {
+        return true;
+    }
+
+    @Override
+    public void run(Site site, Appenders clients) throws IOException {
+        Builds builds = site.cluster().surroundings().builds().orElseThrow();
+        long level = Math.round(site.signs().metric(site.leader(), "meridian_group_level"));
+        // Each node reads this when it first starts with the next build.
+        site.configure("raft: {level-max: " + level + "}");
+        for (Build build : List.of(Build.NEXT, Build.THIS)) {
+            for (String node : site.members()) {
+                site.say(node + (build == Build.NEXT ? " is upgraded" : " goes back"));
+                builds.install(node, build);
+                site.restart(node);
+                site.awaitWrites(clients, site.members());
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.runbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class DrillsTest {
+    private final String page = Files.readString(Path.of("../docs/operations.md"));
+
+    DrillsTest() throws IOException {}
+
+    @Test
+    void eachRunbookHasADrillThatTakesAllItsCommandsAndMetrics() {
+        assertThat(Drills.of(page)).containsKeys("lost-node", "lost-region", "certificate-that-ends", "runaway-client");
+    }
+
+    @Test
+    void aRunbookWithoutADrillIsFound() {
+        assertThatThrownBy(() -> Drills.of(page + "\n## A wet cable\n\nDry it.\n"))
+                .hasMessage("these runbooks have no drill: [wet-cable]");
+    }
+
+    @Test
+    void aDrillWithoutARunbookIsFound() {
+        assertThatThrownBy(() -> Drills.of(page.replace("## A hot key", "## Hot keys")))
+                .hasMessage("the drill hot-key has no runbook");
+    }
+
+    @Test
+    void aCommandOrAMetricThatTheDrillLeavesOutIsFound() {
+        String more = "## A hot key\n1. See `meridian_heat`.\n\n   ```sh\n   redis-cli COOL   # at once\n   ```\n";
+
+        assertThatThrownBy(() -> Drills.of(page.replace("## A hot key\n", more)))
+                .hasMessage("the drill hot-key leaves out [redis-cli COOL, meridian_heat]");
+    }
+
+    @Test
+    void whatThePageNoLongerSaysIsFound() {
+        assertThatThrownBy(() -> Drills.of(page.replace("`disk-full`", "`no-room`")))
+                .hasMessage("the runbook full-disk does not say `disk-full`");
+        assertThatThrownBy(() -> Drills.of(page.replace("10.0.7.12:50412", "ADDRESS")))
+                .hasMessageContaining("has no command 'redis-cli CLIENT KILL ADDR'");
+    }
+
+    @Test
+    void aCommandIsThePrintedLineWithValuesForItsExamples() {
+        Runbook runbook = Runbook.allIn("## A test\n```sh\nping -c 3 10.0.0.1   # a node\n```\n")
+                .getFirst();
+
+        assertThat(runbook.command("ping", "10.0.0.1").line("::1")).isEqualTo("ping -c 3 ::1");
+    }
+
+    @Test
+    void drillsKeepTheirOrderHoweverTheyAreNamed() {
+        Map<String, Drill> all = Drills.of(page);
+
+        assertThat(Drills.named(all, List.of("lost-node", "lost-disk")).keySet())
+                .containsExactly("lost-disk", "lost-node");
+        assertThat(Drills.named(all, List.of("all"))).isEqualTo(all);
+        assertThatThrownBy(() -> Drills.named(all, List.of("lost"))).hasMessageContaining("lost-node");
+    }
+}
