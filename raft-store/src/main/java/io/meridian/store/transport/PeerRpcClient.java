@@ -32,6 +32,8 @@ final class PeerRpcClient implements RpcClient {
     private final List<ReplicatorGroup> replicatorGroups = new CopyOnWriteArrayList<>();
     // The replicators that a peer has agreed with: from then on the next index is what the peer has, before it a guess.
     private final Map<PeerId, ThreadId> answered = new ConcurrentHashMap<>();
+    // By node.
+    private final Map<String, LearnerHeartbeats> heartbeats = new ConcurrentHashMap<>();
     private volatile @Nullable PeerTransport transport;
     private volatile @Nullable TransportNodeOptions options;
 
@@ -170,14 +172,27 @@ final class PeerRpcClient implements RpcClient {
             throw new RemotingException("it is not to vote any more");
         }
         String node = endpoint.getIp();
-        if (request instanceof AppendEntriesRequest entries
-                && !RaftMessages.isHeartbeat(entries)
-                && bound.regions().of(node) != null
-                && isLearner(entries.getPeerId())) {
-            bound.callFarLearner(node, number, entries, callback, timeoutMillis);
+        if (request instanceof AppendEntriesRequest entries && isLearner(entries.getPeerId())) {
+            callLearner(bound, node, entries, callback, timeoutMillis);
         } else {
             bound.call(node, (Message) request, callback, timeoutMillis);
         }
+    }
+
+    private void callLearner(
+            PeerTransport bound, String node, AppendEntriesRequest request, InvokeCallback callback, long timeoutMillis)
+            throws RemotingException {
+        LearnerHeartbeats beats = heartbeats.computeIfAbsent(node, bound::heartbeatsTo);
+        if (RaftMessages.isHeartbeat(request)) {
+            beats.send(request, callback, timeoutMillis);
+            return;
+        }
+        if (bound.regions().of(node) != null) {
+            bound.callFarLearner(node, number, request, callback, timeoutMillis);
+        } else {
+            bound.call(node, request, callback, timeoutMillis);
+        }
+        beats.sent(request);
     }
 
     /** Goes by the replicator, not by the topology, which is ahead of it: only a learner's counts for no majority. */

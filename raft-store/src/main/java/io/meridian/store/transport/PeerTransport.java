@@ -340,6 +340,11 @@ public final class PeerTransport implements AutoCloseable {
         pusher.sent(node, request);
     }
 
+    /** Makes the way for one group's heartbeats to its learner on a node. */
+    LearnerHeartbeats heartbeatsTo(String node) {
+        return new LearnerHeartbeats((request, callback, millis) -> call(node, request, callback, millis), control);
+    }
+
     private Optional<PeerLink> relayLink(String node) {
         return isClosed ? Optional.empty() : addresses.find(node).map(_ -> link(node, RaftLane.RAFT_LANE_RELAY));
     }
