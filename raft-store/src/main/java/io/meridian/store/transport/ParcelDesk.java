@@ -18,10 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Takes the parcels that reach a node: passes those for its neighbours on, and hands its own to Raft. It never waits,
- * so a relay whose disk hangs still relays. Safe for any thread.
+ * Takes the parcels that reach a node: passes those for its neighbours on, and hands its own to Raft. It waits only
+ * on a thread that has no other stream, and only for a stream that has never brought a parcel for another node: so a
+ * relay whose disk hangs still relays. Safe for any thread.
  */
 final class ParcelDesk {
+    /** The attribute of a stream that has brought a parcel for another node. */
+    private static final String RELAYED = "meridian-relayed";
+
     /** Only frees memory: the leader gives up much sooner. */
     private static final long PASSED_ON_MILLIS_MAX = 15_000;
 
@@ -47,6 +51,7 @@ final class ParcelDesk {
     void accept(InboundStream stream, long call, Parcel sent) throws InvalidProtocolBufferException {
         Parcel parcel = stream.shelf().fill(sent);
         if (!parcel.getTarget().equals(self)) {
+            stream.setAttribute(RELAYED, true);
             passOn(stream, call, parcel);
         } else if (parcel.getRequest().isEmpty()) {
             stream.reply(call, ParcelReceipt.getDefaultInstance());
@@ -80,6 +85,8 @@ final class ParcelDesk {
                     parcel.getEntriesList().stream().map(ParcelEntry::getData).toList()));
         }
         Origin origin = origins.computeIfAbsent(parcel.getOrigin(), _ -> new Origin());
+        boolean mayWait = DedicatedLoops.isCurrent() && stream.getAttribute(RELAYED) == null;
+        Runnable taking;
         // Parcels may come two ways at once while the route changes, or late from a relay that was paused.
         synchronized (origin) {
             if (parcel.getIncarnation() == origin.incarnation && parcel.getNumber() <= origin.number) {
@@ -88,7 +95,10 @@ final class ParcelDesk {
             }
             origin.incarnation = parcel.getIncarnation();
             origin.number = parcel.getNumber();
-            raft.queue(stream, call, parcel.getOrigin(), request.build());
+            taking = raft.queue(stream, call, parcel.getOrigin(), request.build(), mayWait);
+        }
+        if (taking != null) {
+            taking.run();
         }
     }
 

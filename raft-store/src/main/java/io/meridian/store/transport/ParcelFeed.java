@@ -9,12 +9,16 @@ import io.meridian.proto.RaftMessageKind;
 import io.meridian.store.timer.CoarseTimer;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Packs, compresses and sends the parcels that go to one far node, in the order in which they were added.
  *
- * <p>It has a thread of its own, because its callers hold locks that heartbeats need, or apply entries.
+ * <p>It has a thread of its own, because its callers hold locks that heartbeats need, or apply entries. A short parcel
+ * that has none before it is sent by the caller: that takes no longer than to wake the thread.
  */
 final class ParcelFeed implements AutoCloseable {
     /** What a relay keeps is small beside a heap like this node's. */
@@ -24,16 +28,23 @@ final class ParcelFeed implements AutoCloseable {
     /** A relay that was sent no entries for so long is told to keep none: this node may never lead again. */
     private static final long IDLE_MILLIS = 5_000;
 
+    private static final int SHORT_BYTES = 1_024;
+
     private final PeerLink link;
     private final PeerRegions regions;
     private final ExecutorService thread;
+    // Parcels that the thread was given and has not sent yet.
+    private final AtomicInteger queued = new AtomicInteger();
+    private volatile long heardNanos = System.nanoTime();
+
+    // Guards all below.
+    private final Lock packing = new ReentrantLock();
     private final ParcelPacker packer = new ParcelPacker(SHELF_BYTES);
     private final Compressor compressor = new Compressor();
     // The stream that has taken all that the packer and the compressor count on; null for none.
     private @Nullable OutboundStream continued;
     private boolean isWatched;
     private boolean hasPacked; // since the last look
-    private volatile long heardNanos = System.nanoTime();
 
     /** @param link for entries */
     ParcelFeed(PeerLink link, PeerRegions regions) {
@@ -75,23 +86,47 @@ final class ParcelFeed implements AutoCloseable {
      */
     void add(Parcel.Builder label, @Nullable Shipment contents, @Nullable InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
+        boolean isShort = contents != null
+                && contents.head().getSerializedSize() + contents.data().size() <= SHORT_BYTES;
+        // Where that fails, the thread tries again: the callback must not run under the caller's locks.
+        if (isShort
+                && queued.get() == 0
+                && packing.tryLock()
+                && sendAndUnlock(label.clone(), contents, callback, timeoutMillis) == null) {
+            return;
+        }
+        queued.incrementAndGet();
         try {
             thread.execute(() -> {
-                try {
-                    send(label, contents, callback, timeoutMillis);
-                } catch (RemotingException | RuntimeException notSent) {
-                    continued = null;
-                    // Without a callback it is a commit index, which the next heartbeat tells as well.
-                    if (callback != null) {
-                        callback.complete(null, notSent);
-                    }
+                packing.lock();
+                Exception notSent = sendAndUnlock(label, contents, callback, timeoutMillis);
+                queued.decrementAndGet();
+                // Without a callback it is a commit index, which the next heartbeat tells as well.
+                if (notSent != null && callback != null) {
+                    callback.complete(null, notSent);
                 }
             });
         } catch (RejectedExecutionException full) {
+            queued.decrementAndGet();
             throw new RemotingException("too many parcels wait for " + link.peer(), full);
         } catch (OutOfMemoryError noThread) {
+            queued.decrementAndGet();
             // Raft tries again after a call that has failed, but never after an error.
             throw new RemotingException("no thread can be started for " + link.peer(), noThread);
+        }
+    }
+
+    /** Returns why the parcel was not sent; null where it was. */
+    private @Nullable Exception sendAndUnlock(
+            Parcel.Builder parcel, @Nullable Shipment contents, @Nullable InvokeCallback callback, long timeoutMillis) {
+        try {
+            send(parcel, contents, callback, timeoutMillis);
+            return null;
+        } catch (RemotingException | RuntimeException notSent) {
+            continued = null;
+            return notSent;
+        } finally {
+            packing.unlock();
         }
     }
 
@@ -113,7 +148,8 @@ final class ParcelFeed implements AutoCloseable {
             hasPacked = true;
             watch();
         }
-        Message message = compressor.compress(parcel.build());
+        // A commit index is a few bytes, and readers wait for it.
+        Message message = callback == null ? parcel.build() : compressor.compress(parcel.build());
         RaftMessageKind kind = RaftMessages.kindOf(message);
         if (callback != null) {
             InvokeCallback noting = (reply, error) -> {
@@ -149,6 +185,15 @@ final class ParcelFeed implements AutoCloseable {
     }
 
     private void look() {
+        packing.lock();
+        try {
+            clearIfIdle();
+        } finally {
+            packing.unlock();
+        }
+    }
+
+    private void clearIfIdle() {
         if (!hasPacked) {
             Parcel empty = Parcel.newBuilder()
                     .setTarget(link.peer())

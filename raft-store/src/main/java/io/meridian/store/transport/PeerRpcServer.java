@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -48,11 +49,17 @@ final class PeerRpcServer implements RpcServer {
     private final Map<String, RpcProcessor<Message>> byRequest = new ConcurrentHashMap<>();
     private final List<ConnectionClosedEventListener> closedListeners = new CopyOnWriteArrayList<>();
     private final Map<String, Function<AppendEntriesRequest, @Nullable String>> guards = new ConcurrentHashMap<>();
-    // A lock for each node that has sent entries.
-    private final Map<String, Lock> senders = new ConcurrentHashMap<>();
+    // Each node that has sent entries.
+    private final Map<String, Sender> senders = new ConcurrentHashMap<>();
     private final AppendEntriesRequestProcessor appendEntries;
     private final Executor control;
     private volatile boolean isStarted = true;
+
+    /**
+     * @param turn held while the node's entries are taken
+     * @param queued how many of its parcels were given to other threads, and are not taken yet
+     */
+    private record Sender(Lock turn, AtomicInteger queued) {}
 
     PeerRpcServer(TransportThreads threads) {
         control = threads.control();
@@ -146,20 +153,43 @@ final class PeerRpcServer implements RpcServer {
         }
     }
 
-    /** Has entries that came in a parcel taken, behind those that were queued before; does not block. */
-    void queue(InboundStream stream, long number, String origin, AppendEntriesRequest entries) {
+    /**
+     * Gives entries that came in a parcel their place behind those that were queued before; does not block.
+     *
+     * @param mayWait whether this thread may take them itself, which it does where none are before them
+     * @return the rest of the work, which this thread must run, and which may wait; null where there is none
+     */
+    @Nullable
+    Runnable queue(InboundStream stream, long number, String origin, AppendEntriesRequest entries, boolean mayWait) {
         RpcProcessor<Message> processor = byRequest.get(AppendEntriesRequest.class.getName());
         Call call = new Call(stream, number, origin);
         if (processor == null || !isStarted) {
             call.sendResponse(error(RaftError.EPERM, "entries are not answered here"));
-            return;
+            return null;
         }
+        Sender sender = sender(origin);
+        if (mayWait && sender.queued().get() == 0 && sender.turn().tryLock()) {
+            return () -> handleAndUnlock(sender.turn(), processor, call, entries);
+        }
+        sender.queued().incrementAndGet();
         try {
-            executorOf(processor, entries).execute(() -> take(processor, call, entries));
+            executorOf(processor, entries).execute(() -> {
+                try {
+                    take(processor, call, entries);
+                } finally {
+                    sender.queued().decrementAndGet();
+                }
+            });
         } catch (RejectedExecutionException e) {
+            sender.queued().decrementAndGet();
             LOG.warn("No thread takes entries from {}", origin);
             call.sendResponse(error(RaftError.EBUSY, "no thread takes the request"));
         }
+        return null;
+    }
+
+    private Sender sender(String node) {
+        return senders.computeIfAbsent(node, _ -> new Sender(new ReentrantLock(), new AtomicInteger()));
     }
 
     /**
@@ -167,11 +197,15 @@ final class PeerRpcServer implements RpcServer {
      * that one waits for a disk that hangs, this one must not: the peer makes stream after stream, each with a thread.
      */
     private void take(RpcProcessor<Message> processor, Call call, AppendEntriesRequest entries) {
-        Lock turn = senders.computeIfAbsent(call.origin, _ -> new ReentrantLock());
+        Lock turn = sender(call.origin).turn();
         if (!acquire(turn)) {
             call.sendResponse(error(RaftError.EBUSY, "earlier entries are still being taken"));
             return;
         }
+        handleAndUnlock(turn, processor, call, entries);
+    }
+
+    private void handleAndUnlock(Lock turn, RpcProcessor<Message> processor, Call call, AppendEntriesRequest entries) {
         try {
             handle(processor, call, entries);
         } finally {

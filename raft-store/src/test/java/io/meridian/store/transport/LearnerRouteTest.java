@@ -57,11 +57,13 @@ final class LearnerRouteTest {
     private static final class Learner implements RpcProcessor<Message> {
         final ExecutorService thread = Executors.newSingleThreadExecutor();
         final List<AppendEntriesRequest> taken = new CopyOnWriteArrayList<>();
+        volatile boolean wasTakenWhereRead;
 
         @Override
         public void handleRequest(RpcContext context, Message request) {
             AppendEntriesRequest entries = (AppendEntriesRequest) request;
             taken.add(entries);
+            wasTakenWhereRead = DedicatedLoops.isCurrent();
             context.sendResponse(answerTo(entries));
         }
 
@@ -241,6 +243,14 @@ final class LearnerRouteTest {
 
             assertThat(outcome.get(20, TimeUnit.SECONDS)).isEqualTo(ParcelReceipt.getDefaultInstance());
         }
+    }
+
+    @Test
+    void aLearnerThatRelaysForNobodyTakesEntriesWhereItReadsThem() {
+        eventually("they are taken there", () -> {
+            send("y", next("y")).join();
+            return y.wasTakenWhereRead;
+        });
     }
 
     @Test
