@@ -169,6 +169,11 @@ public final class Members {
         }
     }
 
+    /** Whether the replica, once started, has to enter another epoch or take another seat: see {@link #takePart}. */
+    boolean mustMove() {
+        return folder.epoch() != seats.wanted().epoch().getNumber() || introductions.needsSeat();
+    }
+
     /** Starts Raft once the replica may take part, and anew when it needs another seat. Waits for the disk. */
     void takePart() throws StoreException {
         Epoch epoch = seats.wanted().epoch();

@@ -538,6 +538,11 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         }
     }
 
+    /** Whether {@link #diskTick} is wanted with each tick; for the tick's thread. */
+    boolean hasDiskWork() {
+        return upkeep.hasAppliedLately() || !raft.isStarted() || !isServing() || members.mustMove();
+    }
+
     /** Does the regular work that waits for the disk, and starts the replica when it may take part. For one thread. */
     void diskTick(long shrunkBytesMax) {
         if (raft.isStarted()) {

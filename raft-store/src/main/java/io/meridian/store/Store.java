@@ -58,6 +58,9 @@ public final class Store implements AutoCloseable {
     /** Election timeouts that a write to the disk may take: an entry has up to 64 MiB, and others write too. */
     private static final int HANGING_TIMEOUTS = 3;
 
+    /** Ticks between two rounds of the work that waits for the disk, where nothing calls for it sooner. */
+    private static final int QUIET_TICKS = 10;
+
     private static final int BACKGROUND_THREADS = 2;
     private static final int BACKGROUND_TASKS_MAX = 1_024;
 
@@ -78,10 +81,10 @@ public final class Store implements AutoCloseable {
     // Alarms have a thread of their own: a tick may take its time, and alarms must be on time.
     private final ScheduledThreadPoolExecutor alarms;
     // So does what waits for the disk, which may hang.
-    private final ScheduledThreadPoolExecutor diskTimer;
+    private final Chore diskWork;
     // While that waits for a slow write, this sees in time that the disk is getting full. Threads of one pool would
     // wake each other for each task.
-    private final ScheduledThreadPoolExecutor spaceTimer;
+    private final Chore spaceWork;
     private final ThreadPoolExecutor background;
     private final StalenessProbe probe;
     private final PeerChannels channels;
@@ -116,8 +119,8 @@ public final class Store implements AutoCloseable {
         this.timers = new ScheduledThreadPoolExecutor(1, threads("meridian-store-timer"));
         this.timers.setRemoveOnCancelPolicy(true);
         this.alarms = new ScheduledThreadPoolExecutor(1, threads("meridian-store-alarm"));
-        this.diskTimer = new ScheduledThreadPoolExecutor(1, threads("meridian-store-disk"));
-        this.spaceTimer = new ScheduledThreadPoolExecutor(1, threads("meridian-store-space"));
+        this.diskWork = new Chore("meridian-store-disk", this::diskTick);
+        this.spaceWork = new Chore("meridian-store-space", this::lookAtSpace);
         this.background = new ThreadPoolExecutor(
                 BACKGROUND_THREADS,
                 BACKGROUND_THREADS,
@@ -173,8 +176,8 @@ public final class Store implements AutoCloseable {
             store.disk.look();
             int millis = options.tuning().tickMillis();
             var _ = store.timers.scheduleWithFixedDelay(store::tick, millis, millis, TimeUnit.MILLISECONDS);
-            var _ = store.diskTimer.scheduleWithFixedDelay(store::diskTick, millis, millis, TimeUnit.MILLISECONDS);
-            var _ = store.spaceTimer.scheduleWithFixedDelay(store::lookAtSpace, millis, millis, TimeUnit.MILLISECONDS);
+            store.diskWork.repeat(QUIET_TICKS * millis);
+            store.spaceWork.repeat(QUIET_TICKS * millis);
             return store;
         } catch (IOException failed) {
             close(lockFile);
@@ -372,13 +375,21 @@ public final class Store implements AutoCloseable {
         lookWhetherDiskHangs();
         memoryBytesPeak.accumulate(memoryBytes());
         room.share(this::memoryByDatabase);
+        boolean hasDiskWork = disk.isShort();
         for (Replica replica : replicas.values()) {
             Callbacks.run(replica::tick);
+            hasDiskWork |= replica.hasDiskWork();
         }
         int level = highestLevel();
         transport.requireLevel(level, commands.levels().versionOf(level));
         requiredLevel = level;
         Callbacks.run(probe::ask);
+        if (hasDiskWork) {
+            diskWork.runSoon();
+        }
+        if (!disk.isAmple()) {
+            spaceWork.runSoon();
+        }
     }
 
     private void lookWhetherDiskHangs() {
@@ -453,8 +464,8 @@ public final class Store implements AutoCloseable {
             closeReplicas();
             timers.shutdownNow();
             alarms.shutdownNow();
-            diskTimer.shutdownNow();
-            spaceTimer.shutdownNow();
+            diskWork.close();
+            spaceWork.close();
             probe.close();
             background.shutdown();
         } finally {

@@ -15,7 +15,7 @@ import io.meridian.store.memory.MemoryRules;
  * @param freeBytesMin writes are refused while the disk has less space than this
  * @param memoryBytesMax commands that take memory are refused where the keys and values of all groups would take more
  * than this; {@link Store#memoryRules(MemoryRules)} changes it while the node runs
- * @param tickMillis how often deadlines, expiry, staleness and disk are looked at
+ * @param tickMillis how often deadlines, expiry and staleness are looked at, and the disk where there is a reason
  */
 public record StoreTuning(
         int electionTimeoutMillis,

@@ -44,6 +44,8 @@ final class Upkeep {
     // For diskTick only.
     private long floorNotedNanos = System.nanoTime();
     // For tick only.
+    private long seenIndex;
+    private long appliedNanos = System.nanoTime();
     private boolean isClockWrong;
     private boolean lacksSpace;
     private long lackedNanos;
@@ -100,6 +102,16 @@ final class Upkeep {
         }
         watchClock();
         watchSpace();
+    }
+
+    /** Whether entries were applied so lately that a snapshot or the floor may be due for them. With each tick. */
+    boolean hasAppliedLately() {
+        long nowNanos = System.nanoTime();
+        if (state.appliedIndex() != seenIndex) {
+            seenIndex = state.appliedIndex();
+            appliedNanos = nowNanos;
+        }
+        return nowNanos - appliedNanos < 2 * FLOOR_NANOS;
     }
 
     /** Begins a snapshot that is due, and notes what the replica must know when it is opened again. For one thread. */

@@ -22,6 +22,9 @@ public final class DiskSpace {
     /** Each time that a leader's disk hangs its groups take no writes for seconds, so it must not be often. */
     private static final long LATELY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** More than a disk takes in a second. */
+    private static final long AMPLE_BYTES = 16L << 30;
+
     // Looked up once: for that the JDK reads the whole table of mounts.
     private final FileStore disk;
     private final long freeBytesMin;
@@ -95,6 +98,11 @@ public final class DiskSpace {
     /** Whether the log is to be kept short, so that there goes on being space for writes. */
     public boolean isShort() {
         return !hadRoomToLearn(0);
+    }
+
+    /** Whether there is so much space that the next look has a second's time. */
+    public boolean isAmple() {
+        return hadRoomToLearn(AMPLE_BYTES);
     }
 
     /** Whether there is room for a snapshot that takes so many bytes more. */
