@@ -19,17 +19,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "A Redis-compatible, strongly consistent, geo-distributed datastore.",
         mixinStandardHelpOptions = true,
         versionProvider = Meridian.Versions.class,
-        footer = {"", "In a source tree, bin/meridian has three more: test, chaos and bench."},
-        subcommands = {
-            ServerCommand.class,
-            DemoCommand.class,
-            ConfigCommand.class,
-            AdminCommand.class,
-            CertsCommand.class,
-            VersionCommand.class,
-            CommandLine.HelpCommand.class,
-            RehearseCommand.class
-        })
+        footer = {"", "In a source tree, bin/meridian has three more: test, chaos and bench."})
 public final class Meridian implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -40,11 +30,28 @@ public final class Meridian implements Runnable {
 
     /** Runs a command, and ends the process with what it returns. */
     public static void main(String[] args) {
-        System.exit(commandLine().execute(args));
+        // Picocli reads all options of all commands that it is given, and a node that starts should not wait for that.
+        boolean isNode = args.length > 0 && args[0].equals("server");
+        System.exit((isNode ? commandLine(ServerCommand.class) : commandLine()).execute(args));
     }
 
     static CommandLine commandLine() {
+        return commandLine(
+                ServerCommand.class,
+                DemoCommand.class,
+                ConfigCommand.class,
+                AdminCommand.class,
+                CertsCommand.class,
+                VersionCommand.class,
+                CommandLine.HelpCommand.class,
+                RehearseCommand.class);
+    }
+
+    private static CommandLine commandLine(Class<?>... commands) {
         CommandLine line = new CommandLine(new Meridian());
+        for (Class<?> command : commands) {
+            line.addSubcommand(command);
+        }
         line.setParameterExceptionHandler((refused, _) -> refuse(refused));
         line.setExecutionExceptionHandler((exception, failed, _) -> {
             PrintWriter err = failed.getErr();

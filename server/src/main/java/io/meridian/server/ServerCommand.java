@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server;
 
+import io.meridian.engine.family.AllCommands;
 import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -45,6 +46,8 @@ final class ServerCommand implements Callable<Integer> {
             option.checkCertificates(config);
             return ExitCode.OK;
         }
+        // The table of commands takes a tenth of the start, and is first needed after the admin port has opened.
+        Thread.ofPlatform().daemon().name("node").start(() -> AllCommands.TABLE.commands());
         Logs.configure(config.logging(), config.node().name());
         for (Problem warning : loaded.warnings()) {
             LOG.warn("configuration: {}", warning);

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog implements Audit, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-    private static final JsonFactory JSON = new JsonFactory();
     private static final long FILE_BYTES_MAX = 16L << 20;
     private static final int WAITING_MAX = 4_096;
     private static final Duration PERIOD = Duration.ofMinutes(1);
@@ -45,6 +44,11 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     // For the writer only.
     private boolean isFileFailing;
+
+    /** Loads the library with the first line, not while the node starts. */
+    private static final class Json {
+        static final JsonFactory FACTORY = new JsonFactory();
+    }
 
     /** @param more how many events the line stands for that have had none; 0 in the line of one event */
     private record Line(long epochMillis, AuditEvent event, long more) {}
@@ -126,7 +130,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private String json(Line line) {
         AuditEvent event = line.event();
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
+        try (JsonGenerator out = Json.FACTORY.createGenerator(text)) {
             out.writeStartObject();
             field(out, "time", Instant.ofEpochMilli(line.epochMillis()).toString());
             field(out, "node", node);

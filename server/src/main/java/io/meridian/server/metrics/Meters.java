@@ -2,24 +2,7 @@
 package io.meridian.server.metrics;
 
 import io.meridian.store.ReplicaStatus;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.Tag;
-import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmInfoMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -27,9 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All metrics of one node.
@@ -38,6 +21,8 @@ import java.util.function.ToDoubleFunction;
  * cheapest for it. Suppliers are quick and safe for any thread. Names are in Micrometer's form, with dots; Prometheus
  * shows {@code meridian.commands} as {@code meridian_commands_total}. What is added under a name and labels that are
  * there takes their place.
+ *
+ * <p>Micrometer is set up by the first scrape: a node that starts does not wait for that.
  */
 public final class Meters implements AutoCloseable {
     /** The label of all that belongs to one replica. */
@@ -46,17 +31,15 @@ public final class Meters implements AutoCloseable {
     /** More than there are commands. To reach it means that words sent by clients have become metrics, without end. */
     private static final int COMMANDS_MAX = 1_000;
 
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final Map<String, Histograms> histograms = new ConcurrentHashMap<>();
     private final Set<String> commands = ConcurrentHashMap.newKeySet();
-    // Guarded by this.
-    private final Map<Series, Source> sources = new HashMap<>();
-    private final JvmGcMetrics garbage = new JvmGcMetrics();
+    private volatile boolean hasProcess;
+    // Held while the exposition is made, which takes its time: who adds a metric does not wait for that.
+    private final Object opening = new Object();
 
-    private record Series(String name, Map<String, String> labels) {}
-
-    /** @param value held here because Micrometer only has a weak reference to it */
-    private record Source(Meter meter, DoubleSupplier value) {}
+    // These three are guarded by this.
+    private final Map<Series, Series.Source> sources = new HashMap<>();
+    private volatile @Nullable Exposition exposition;
+    private boolean isClosed;
 
     /** @param version of the program; with cluster, region and node the labels of {@code meridian_node} */
     public Meters(String cluster, String region, String node, String version) {
@@ -65,16 +48,12 @@ public final class Meters implements AutoCloseable {
         gauge("meridian.node", "Always 1; its labels say which node this is.", labels, () -> 1);
     }
 
-    /** Adds memory, garbage collection, threads, CPU, open files and uptime of this process. */
+    /**
+     * Adds memory, garbage collection, threads, CPU, open files and uptime of this process; to be called before the
+     * first scrape, from which on collections are counted.
+     */
     public Meters withProcess() {
-        new JvmMemoryMetrics().bindTo(registry);
-        garbage.bindTo(registry);
-        new JvmThreadMetrics().bindTo(registry);
-        new JvmInfoMetrics().bindTo(registry);
-        new ClassLoaderMetrics().bindTo(registry);
-        new ProcessorMetrics().bindTo(registry);
-        new FileDescriptorMetrics().bindTo(registry);
-        new UptimeMetrics().bindTo(registry);
+        hasProcess = true;
         return this;
     }
 
@@ -145,77 +124,60 @@ public final class Meters implements AutoCloseable {
     }
 
     private void counter(String name, String doc, Map<String, String> labels, DoubleSupplier value) {
-        add(
-                new Series(name, labels),
-                value,
-                () -> FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
-                        .description(doc)
-                        .tags(tags(labels))
-                        .register(registry));
+        add(new Series(name, labels), new Series.Growing(doc, value));
     }
 
     /** Adds a number that goes up and down. */
     public void gauge(String name, String doc, Map<String, String> labels, DoubleSupplier value) {
-        add(
-                new Series(name, labels),
-                value,
-                () -> Gauge.builder(name, value, DoubleSupplier::getAsDouble)
-                        .description(doc)
-                        .tags(tags(labels))
-                        .register(registry));
-    }
-
-    private synchronized void add(Series series, DoubleSupplier value, Supplier<Meter> registering) {
-        Source earlier = sources.get(series);
-        if (earlier != null) {
-            // Else Micrometer would keep the earlier one, and ignore this.
-            registry.remove(earlier.meter());
-        }
-        sources.put(series, new Source(registering.get(), value));
-    }
-
-    /** Removes all that has this group's label, as when the node has no replica of it any more. */
-    public synchronized void forgetGroup(String group) {
-        Predicate<Series> isOfGroup = series -> group.equals(series.labels().get(GROUP));
-        sources.forEach((series, source) -> {
-            if (isOfGroup.test(series)) {
-                registry.remove(source.meter());
-            }
-        });
-        sources.keySet().removeIf(isOfGroup);
-        histograms.values().forEach(all -> all.remove(GROUP, group));
+        add(new Series(name, labels), new Series.Varying(doc, value));
     }
 
     /** Adds a histogram; its name ends in its unit: {@code meridian.group.commit.seconds}. */
     public void histogram(String name, String doc, Map<String, String> labels, HistogramView view) {
-        histograms
-                .computeIfAbsent(name, _ -> {
-                    Histograms all = new Histograms(name.replace('.', '_'), doc);
-                    registry.getPrometheusRegistry().register(all);
-                    return all;
-                })
-                .add(labels(labels), view);
+        add(new Series(name, labels), new Series.Spread(doc, view));
+    }
+
+    private synchronized void add(Series series, Series.Source source) {
+        if (exposition != null) {
+            exposition.show(series, source);
+        }
+        sources.put(series, source);
+    }
+
+    /** Removes all that has this group's label, as when the node has no replica of it any more. */
+    public synchronized void forgetGroup(String group) {
+        if (exposition != null) {
+            exposition.remove(GROUP, group);
+        }
+        sources.keySet().removeIf(series -> series.has(GROUP, group));
     }
 
     /** All metrics now, in Prometheus' text format 0.0.4. */
     public String scrape() {
-        return registry.scrape();
+        Exposition shown;
+        synchronized (opening) {
+            shown = exposition;
+            if (shown == null) {
+                shown = new Exposition(hasProcess);
+                showIn(shown);
+            }
+        }
+        return shown.scrape();
+    }
+
+    private synchronized void showIn(Exposition opened) {
+        exposition = opened;
+        sources.forEach(opened::show);
+        if (isClosed) {
+            opened.close();
+        }
     }
 
     @Override
-    public void close() {
-        garbage.close();
-        registry.close();
-    }
-
-    private static List<Tag> tags(Map<String, String> labels) {
-        List<Tag> tags = new ArrayList<>();
-        new TreeMap<>(labels).forEach((name, value) -> tags.add(Tag.of(name, value)));
-        return tags;
-    }
-
-    private static Labels labels(Map<String, String> labels) {
-        TreeMap<String, String> sorted = new TreeMap<>(labels);
-        return Labels.of(sorted.keySet().toArray(String[]::new), sorted.values().toArray(String[]::new));
+    public synchronized void close() {
+        isClosed = true;
+        if (exposition != null) {
+            exposition.close();
+        }
     }
 }

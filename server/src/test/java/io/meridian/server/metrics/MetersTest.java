@@ -78,7 +78,10 @@ final class MetersTest {
 
     @Test
     void whatIsAddedAgainTakesThePlaceOfWhatWasThere() {
-        for (long value : new long[] {1, 2}) {
+        for (long value : new long[] {0, 1, 2}) {
+            if (value == 2) {
+                assertThat(meters.scrape().lines()).contains("meridian_done_total 1.0");
+            }
             meters.count("meridian.done", "Done.", Map.of(), () -> value);
             meters.gauge("meridian.open", "Open.", Map.of("database", "shop"), () -> value);
         }

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmInfoMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
+
+/** Shows metrics in Prometheus' format, by Micrometer. For one thread at a time, except {@link #scrape}. */
+final class Exposition implements AutoCloseable {
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Map<String, Histograms> histograms = new HashMap<>();
+    private final Map<Series, Meter> meters = new HashMap<>();
+    private final JvmGcMetrics garbage = new JvmGcMetrics();
+
+    /** @param hasProcess whether memory, garbage collection, threads, CPU, open files and uptime are shown too */
+    Exposition(boolean hasProcess) {
+        if (hasProcess) {
+            new JvmMemoryMetrics().bindTo(registry);
+            garbage.bindTo(registry);
+            new JvmThreadMetrics().bindTo(registry);
+            new JvmInfoMetrics().bindTo(registry);
+            new ClassLoaderMetrics().bindTo(registry);
+            new ProcessorMetrics().bindTo(registry);
+            new FileDescriptorMetrics().bindTo(registry);
+            new UptimeMetrics().bindTo(registry);
+        }
+    }
+
+    /** Shows a series, in the place of an equal one. The caller holds the source: Micrometer does so only weakly. */
+    void show(Series series, Series.Source source) {
+        Meter earlier = meters.remove(series);
+        if (earlier != null) {
+            // Else Micrometer would keep the earlier one, and ignore this.
+            registry.remove(earlier);
+        }
+        switch (source) {
+            case Series.Growing(String doc, DoubleSupplier value) ->
+                meters.put(
+                        series,
+                        FunctionCounter.builder(series.name(), value, DoubleSupplier::getAsDouble)
+                                .description(doc)
+                                .tags(tags(series.labels()))
+                                .register(registry));
+            case Series.Varying(String doc, DoubleSupplier value) ->
+                meters.put(
+                        series,
+                        Gauge.builder(series.name(), value, DoubleSupplier::getAsDouble)
+                                .description(doc)
+                                .tags(tags(series.labels()))
+                                .register(registry));
+            case Series.Spread(String doc, HistogramView view) ->
+                histograms(series.name(), doc).add(labels(series.labels()), view);
+        }
+    }
+
+    private Histograms histograms(String name, String doc) {
+        return histograms.computeIfAbsent(name, _ -> {
+            Histograms all = new Histograms(name.replace('.', '_'), doc);
+            registry.getPrometheusRegistry().register(all);
+            return all;
+        });
+    }
+
+    /** Removes all series whose label has this value. */
+    void remove(String label, String value) {
+        meters.forEach((series, meter) -> {
+            if (series.has(label, value)) {
+                registry.remove(meter);
+            }
+        });
+        meters.keySet().removeIf(series -> series.has(label, value));
+        histograms.values().forEach(all -> all.remove(label, value));
+    }
+
+    String scrape() {
+        return registry.scrape();
+    }
+
+    @Override
+    public void close() {
+        garbage.close();
+        registry.close();
+    }
+
+    private static List<Tag> tags(Map<String, String> labels) {
+        List<Tag> tags = new ArrayList<>();
+        new TreeMap<>(labels).forEach((name, value) -> tags.add(Tag.of(name, value)));
+        return tags;
+    }
+
+    private static Labels labels(Map<String, String> labels) {
+        TreeMap<String, String> sorted = new TreeMap<>(labels);
+        return Labels.of(sorted.keySet().toArray(String[]::new), sorted.values().toArray(String[]::new));
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.metrics;
+
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+
+/** A metric's name with one set of labels. */
+record Series(String name, Map<String, String> labels) {
+    /** Where the values of a series come from. */
+    sealed interface Source {}
+
+    /** A counter. */
+    record Growing(String doc, DoubleSupplier value) implements Source {}
+
+    /** A gauge. */
+    record Varying(String doc, DoubleSupplier value) implements Source {}
+
+    /** A histogram. */
+    record Spread(String doc, HistogramView view) implements Source {}
+
+    boolean has(String label, String value) {
+        return value.equals(labels.get(label));
+    }
+}
