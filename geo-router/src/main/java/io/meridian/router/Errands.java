@@ -6,7 +6,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.keyspace.Layout;
 import java.util.Collection;
-import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -65,15 +66,25 @@ public final class Errands {
         }
     }
 
-    /** Waits until some nodes have applied an entry; gives up on one that cannot be asked, or takes longer than a request may. */
-    public void awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
-        List<String> others =
-                nodes.stream().filter(node -> !node.equals(router.self())).toList();
-        CountDownLatch left = new CountDownLatch(others.size());
-        others.forEach(node -> router.peers()
-                .whenApplied(
-                        node, entry.group(), entry.incarnation(), entry.index(), left::countDown, left::countDown));
+    /** Asks some nodes whether they have applied an entry, and gives those that say so before a request would time out. */
+    public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
+        Set<String> arrived = ConcurrentHashMap.newKeySet();
+        CountDownLatch left = new CountDownLatch(nodes.size());
+        for (String node : nodes) {
+            router.peers()
+                    .whenApplied(
+                            node,
+                            entry.group(),
+                            entry.incarnation(),
+                            entry.index(),
+                            () -> {
+                                arrived.add(node);
+                                left.countDown();
+                            },
+                            left::countDown);
+        }
         var _ = left.await(router.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
+        return Set.copyOf(arrived);
     }
 
     private static final class Answer extends LeaderQuestion implements Peers.ForwardCompletion {

@@ -67,6 +67,14 @@ public final class Layouts {
         databases.values().forEach(one -> learn(one, topology.layoutOf(one.database)));
     }
 
+    /** Forgets what movers have told of a database, because one of its groups was failed over, and may have lost that. */
+    synchronized void forget(int database, Topology topology) {
+        OfDatabase one = of(database);
+        one.newest = topology.layoutOf(one.database);
+        learn(one, one.newest);
+        tend();
+    }
+
     /** Takes over what this node's replicas show, and ends holds that have lasted long enough; about once a second. */
     synchronized void tend() {
         for (GroupRoute route : router.routes()) {
@@ -115,7 +123,8 @@ public final class Layouts {
 
     private void release(OfDatabase one) {
         one.now = one.now().held(false);
-        router.sessions().goOn(one.database.id());
+        // A group that has refused keys for a while has told nobody of their ends meanwhile.
+        router.sessions().moved(one.database.id());
     }
 
     private void learn(OfDatabase one, Layout heard) {

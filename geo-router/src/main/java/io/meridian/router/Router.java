@@ -281,6 +281,7 @@ public final class Router {
                     .map(GroupId::parse)
                     .anyMatch(group -> epochOf(group, now) > epochOf(group, before))) {
                 // What they were told, and what they keep in caches, may be lost; and other entries get those indexes.
+                layouts.forget(database.id(), now);
                 sessions.disconnect(database.id());
             }
         }

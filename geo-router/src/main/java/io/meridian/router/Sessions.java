@@ -76,7 +76,7 @@ public final class Sessions {
     }
 
     /** Has the clients of a database go on, which is not paused any more. */
-    void goOn(int database) {
+    private void goOn(int database) {
         for (RouterSession session : open.values()) {
             if (session.row().databaseId() == database) {
                 session.goOn();

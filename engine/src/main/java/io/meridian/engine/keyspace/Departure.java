@@ -26,7 +26,7 @@ public final class Departure {
     /** What a key counts there that is looked at and stays. */
     private static final int LOOK_BYTES = 32;
 
-    /** The names of changed keys may take so much; beyond a quarter of it they are read before others. */
+    /** The names of changed keys may take so much; beyond a quarter of it they are read during the walk, too. */
     private static final long CHANGED_BYTES_MAX = 64L << 20;
 
     private static final int NAME_BYTES = 128;
@@ -39,6 +39,7 @@ public final class Departure {
     // In the order in which they changed first.
     private final Set<Effects.Name> changed = new LinkedHashSet<>();
     private long changedBytes;
+    private boolean hasTakenChanged;
     // Where the walk goes on.
     private int number;
     private long tag;
@@ -152,7 +153,9 @@ public final class Departure {
 
     /** Takes the next keys of the walk, which may be none; or changed ones, where these have become many. */
     public Batch takeNext() {
-        if (changedBytes > CHANGED_BYTES_MAX / 4) {
+        // In turn: keys that keep changing must not hold the walk up for ever.
+        hasTakenChanged = !hasTakenChanged && changedBytes > CHANGED_BYTES_MAX / 4;
+        if (hasTakenChanged) {
             return takeChanged();
         }
         Batch batch = new Batch(keys.aheadMillis());

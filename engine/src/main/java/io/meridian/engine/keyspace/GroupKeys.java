@@ -379,7 +379,9 @@ public final class GroupKeys {
     public long earliestExpiry() {
         long earliest = KeyspaceView.NEVER;
         for (int database = 0; database < databases.length; database++) {
-            long heldMillis = beside.importProgress(database).untilMillis();
+            long heldMillis = isElsewhere(database)
+                    ? KeyspaceView.NEVER
+                    : beside.importProgress(database).untilMillis();
             for (NumberedKeys keys : databases[database]) {
                 if (keys != null) {
                     long first = Math.min(keys.expiries.firstExpiry(), keys.partEnds.firstExpiry());
@@ -388,6 +390,12 @@ public final class GroupKeys {
             }
         }
         return earliest;
+    }
+
+    /** Whether all keys of a database are on their way in or out: the group that serves them next tells of their ends. */
+    private boolean isElsewhere(int database) {
+        Residence partial = residences.partial(database);
+        return partial != null && !partial.servesAny();
     }
 
     /**
@@ -399,7 +407,7 @@ public final class GroupKeys {
         int ended = 0;
         effects.beginWithoutWriter();
         for (int database = 0; database < databases.length; database++) {
-            if (beside.importProgress(database).isUnderWay(nowMillis)) {
+            if (beside.importProgress(database).isUnderWay(nowMillis) || isElsewhere(database)) {
                 continue;
             }
             for (int number = 0; number < NUMBERS; number++) {

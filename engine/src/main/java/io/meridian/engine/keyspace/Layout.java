@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -101,6 +102,11 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         all.removeIf(earlier -> earlier.group.equals(fence.group));
         all.add(fence);
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
+    }
+
+    /** The group that has got keys since an earlier layout; empty where none has. */
+    public Optional<String> receiverSince(Layout earlier) {
+        return groups().stream().filter(group -> givesMore(group, earlier)).findFirst();
     }
 
     /** Whether both have the same keys in the same groups. */

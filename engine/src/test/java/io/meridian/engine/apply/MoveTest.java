@@ -308,6 +308,42 @@ class MoveTest {
     }
 
     @Test
+    void aKeyThatEndsBetweenTheGroupsIsRemovedByTheOneThatServesItNext() {
+        us.run("SET a 1 PX 100");
+        copy(begin(MOVED));
+        us.step(Step.LEAVE, MOVED);
+        millis += 200;
+
+        for (Group group : List.of(us, eu)) {
+            assertThat(group.state.earliestExpiry()).isEqualTo(KeyspaceView.NEVER);
+            assertThat(Entries.apply(group.state, group.entries.expire(millis, 10)))
+                    .containsExactly(Reply.ZERO);
+        }
+        eu.step(Step.OPEN, MOVED);
+        assertThat(Entries.apply(eu.state, eu.entries.expire(millis, 10))).containsExactly(Reply.ONE);
+    }
+
+    @Test
+    void theWalkEndsHoweverManyKeysKeepChanging() {
+        us.run("SET a 1");
+        Departure departure = begin(MOVED);
+        var _ = departure.takeNext();
+        String name = "k".repeat(100_000);
+
+        int next = 0;
+        while (next < 200) {
+            us.write(Args.of("SET", name + next++, "1"));
+        }
+        for (int i = 0; i < 2 * GroupKeys.NUMBERS && !departure.isWalked(); i++) {
+            for (int taken = departure.takeNext().size(); taken > 0; taken--) {
+                us.write(Args.of("SET", name + next++, "1"));
+            }
+        }
+
+        assertThat(departure.isWalked()).isTrue();
+    }
+
+    @Test
     void aClientThatEmptiesTheDatabaseHasTheCopyBeginAnew() {
         us.run("SET a 1");
         Departure departure = begin(MOVED);

@@ -9,11 +9,13 @@ import io.meridian.router.Layouts;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -48,11 +50,22 @@ public final class Moves {
         return keeper.topology().move();
     }
 
-    /** Asks all nodes for a newer topology, and gives the names of those that answer; blocks some seconds at most. */
+    /** Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most. */
     public Set<String> askAround() {
         return keeper.survey(false).reports().keySet().stream()
+                .filter(node -> !node.equals(self))
                 .map(NodeId::name)
                 .collect(Collectors.toSet());
+    }
+
+    /** The regions of some nodes, other than this node's own. */
+    public Set<String> otherRegionsOf(Set<String> nodes) {
+        Topology now = keeper.topology();
+        return nodes.stream()
+                .flatMap(node -> now.regionOf(node).stream())
+                .filter(region -> !now.regionOf(self.name()).equals(Optional.of(region)))
+                .map(RegionId::name)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**

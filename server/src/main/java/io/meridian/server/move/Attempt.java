@@ -2,7 +2,6 @@
 package io.meridian.server.move;
 
 import io.meridian.engine.family.dump.MoveCommands.Step;
-import io.meridian.engine.keyspace.Departure;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.proto.MoveRecord;
@@ -12,7 +11,9 @@ import io.meridian.server.catalog.Moves;
 import io.meridian.store.DepartingKeys;
 import io.meridian.store.Replica;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,8 @@ final class Attempt {
     private static final long CALENDARS_MILLIS_MAX = 250;
 
     private static final long APPLIED_MILLIS = 10_000;
+    private static final long BEHIND_MILLIS = 500;
+    private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
 
     /** What is left to a node beside the copy, so that clients are not refused, and no key is evicted for it. */
     private static final long ROOM_BYTES_MIN = 1 << 20;
@@ -49,7 +52,8 @@ final class Attempt {
     private final Steps ofTarget;
     private final Errands errands;
     private final Moves moves;
-    private boolean isSwitching;
+    // When the round began for which clients wait.
+    private OptionalLong lastRoundNanos = OptionalLong.empty();
 
     Attempt(MoveRecord move, Replica source, Replica target, Errands errands, Moves moves) {
         this.move = move;
@@ -79,7 +83,7 @@ final class Attempt {
         Residence left = ofSource.residence();
         if (left.layout().generation() > from.generation()
                 || (left.stage() == Residence.Stage.LEFT && !left.next().placesLike(to))) {
-            throw Setback.passing("group " + move.getSource() + " has given the keys away, and " + move.getTarget()
+            throw Setback.lasting("group " + move.getSource() + " has given the keys away, and " + move.getTarget()
                     + " does not have them");
         }
         ofSource.take(Step.STAY, from);
@@ -108,8 +112,8 @@ final class Attempt {
             while (copy.walk()) {
                 moves.progress("copies keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
+            Set<String> nodes = awaitCopy(copy, total);
             moves.progress("copies keys that have changed meanwhile", total, total + 1);
-            Set<String> nodes = moves.askAround();
             catchUp(copy);
             if (Math.abs(requireCalendars() - apartMillis) > CALENDARS_MILLIS_MAX) {
                 throw Setback.passing("a clock has jumped");
@@ -118,15 +122,38 @@ final class Attempt {
         }
     }
 
-    private void check(Departure.Batch batch) {
-        // Clients wait now, and the end is nearer than the way back.
-        if (isSwitching) {
+    /** Waits until each region that answers has the copy, so that it can read there at once; gives the nodes that answer. */
+    private Set<String> awaitCopy(Copy copy, long total) throws InterruptedException {
+        while (true) {
+            Set<String> nodes = moves.askAround();
+            Set<String> behind = regionsBehind(nodes, ofTarget.entry());
+            if (behind.isEmpty()) {
+                return nodes;
+            }
+            moves.progress("waits until these regions have the copy: " + behind, total, total + 1);
+            copy.round();
+            Thread.sleep(BEHIND_MILLIS); // a node that cannot tell may say so at once
+        }
+    }
+
+    /** Looks whether the copy may go on with a piece of so many bytes of heap. */
+    private void check(long bytes) {
+        if (lastRoundNanos.isPresent()) {
+            // Clients wait now, and unless a large key has just changed, the end is nearer than the way back.
+            if (millisSince(lastRoundNanos.getAsLong()) > move.getPauseMillis()) {
+                throw Setback.lasting("the keys that changed last took longer to copy than the pause of "
+                        + move.getPauseMillis() + " ms. " + REMEDY);
+            }
             return;
         }
         if (!target.isLeader() || !moves.underWay().equals(Optional.of(move))) {
             throw Setback.passing("the move has another leader, or was cancelled");
         }
-        requireRoom(batch.memoryBytes());
+        requireRoom(bytes);
+    }
+
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
     private void requireRoom(long bytes) {
@@ -152,14 +179,14 @@ final class Attempt {
         for (int round = 1; ; round++) {
             long begun = System.nanoTime();
             copy.round();
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            long millis = millisSince(begun);
             if (millis <= move.getPauseMillis() / (round > ROUNDS_STRICT ? 2 : 10)) {
                 return;
             }
             if (round == ROUNDS_MAX) {
                 throw Setback.lasting("the keys that keep changing take " + millis
                         + " ms to copy, too long for a pause of " + move.getPauseMillis() + " ms; the largest is "
-                        + copy.largest() + ". Allow more with --pause-ms, or choose a quieter time");
+                        + copy.largest() + ". " + REMEDY);
             }
         }
     }
@@ -168,12 +195,13 @@ final class Attempt {
         if (!source.isLive() || source.stalenessMillis() > move.getPauseMillis() + CALENDARS_MILLIS_MAX) {
             throw Setback.passing("the leader of " + move.getTarget() + " is behind in group " + move.getSource());
         }
-        isSwitching = true;
+
         long begun = System.nanoTime();
         moves.hold(move, from, nodes);
         ofSource.take(Step.LEAVE, to);
         long leftMicros = source.calendarMicros();
         awaitHere(source, ofSource.entry());
+        lastRoundNanos = OptionalLong.of(System.nanoTime());
         copy.round();
         // A key that was shown as ended must not come back in a group whose time is a little behind.
         TimeUnit.MICROSECONDS.sleep(Math.min(leftMicros - target.calendarMicros(), CALENDARS_MILLIS_MAX * 1_000));
@@ -184,7 +212,7 @@ final class Attempt {
                 "{}: {} keys were copied, and the switch took {} ms",
                 move.getDescription(),
                 copy.keys(),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+                millisSince(begun));
         return opened;
     }
 
@@ -200,14 +228,24 @@ final class Attempt {
         }
     }
 
-    /** Waits until the nodes that answer have the move in both groups: the old keys go next, and a region may be lost. */
-    void awaitEverywhere(Layout opened) throws InterruptedException {
-        moves.progress("waits until all regions have the keys in their new group", 0, 0);
+    /** Refuses to go on until each region that answers has the move in both groups: the old keys go next, and a region may be lost. */
+    void requireEverywhere(Layout opened) throws InterruptedException {
         Set<String> nodes = moves.askAround();
         for (Layout.Fence fence : opened.fences()) {
-            if (fence.group().equals(move.getSource()) || fence.group().equals(move.getTarget())) {
-                errands.awaitApplied(nodes, fence);
+            boolean isOfThis =
+                    fence.group().equals(move.getSource()) || fence.group().equals(move.getTarget());
+            Set<String> behind = isOfThis ? regionsBehind(nodes, fence) : Set.of();
+            if (!behind.isEmpty()) {
+                throw Setback.passing(
+                        "the keys have moved, and the old ones are kept until these regions know: " + behind);
             }
         }
+    }
+
+    /** The regions of some nodes in which none of them comes to apply an entry soon. */
+    private Set<String> regionsBehind(Set<String> nodes, Layout.Fence entry) throws InterruptedException {
+        Set<String> behind = new TreeSet<>(moves.otherRegionsOf(nodes));
+        behind.removeAll(moves.otherRegionsOf(errands.awaitApplied(nodes, entry)));
+        return behind;
     }
 }

@@ -4,7 +4,7 @@ package io.meridian.server.move;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.keyspace.Departure;
 import io.meridian.store.DepartingKeys;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /** Copies the keys that move from this node's replica of their group into the log of another. For one thread. */
@@ -15,14 +15,14 @@ final class Copy implements AutoCloseable {
     private final DepartingKeys source;
     private final Departure departure;
     private final Steps target;
-    private final Consumer<Departure.Batch> check;
+    private final LongConsumer check;
     private final ByteWriter out = ByteWriter.inPieces(PIECE_BYTES, _ -> send(false));
     private long keys;
     private long bytes;
     private String largest = "";
 
-    /** @param check is shown each batch before it is sent, and may throw {@link Setback} */
-    Copy(DepartingKeys source, Departure departure, Steps target, Consumer<Departure.Batch> check) {
+    /** @param check is told before each batch how many bytes of heap it takes, and 0 between its pieces; it may throw {@link Setback} */
+    Copy(DepartingKeys source, Departure departure, Steps target, LongConsumer check) {
         this.source = source;
         this.departure = departure;
         this.target = target;
@@ -79,7 +79,7 @@ final class Copy implements AutoCloseable {
     }
 
     private void send(Departure.Batch batch) {
-        check.accept(batch);
+        check.accept(batch.memoryBytes());
         if (batch.size() > 0) {
             batch.writeTo(out);
             send(true);
@@ -94,6 +94,9 @@ final class Copy implements AutoCloseable {
             throw Setback.passing("the node stops");
         }
         out.clear();
+        if (!isLast) {
+            check.accept(0);
+        }
     }
 
     @Override

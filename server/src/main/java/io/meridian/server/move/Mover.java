@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.move;
 
+import com.google.protobuf.ByteString;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
@@ -71,8 +72,10 @@ public final class Mover implements AutoCloseable {
                     .filter(other -> other.getDatabase() == database.id())
                     .isPresent();
             for (Replica replica : store.replicas()) {
-                if (!isMoving && replica.isLeader() && isUntidy(replica, database, holding)) {
-                    start(() -> tidy(replica, database.id(), holding));
+                Optional<Work> work =
+                        isMoving || !replica.isLeader() ? Optional.empty() : leftOver(replica, database, holding);
+                if (work.isPresent()) {
+                    start(work.get());
                     return;
                 }
             }
@@ -133,25 +136,58 @@ public final class Mover implements AutoCloseable {
 
     /** @param failure why the move is to be given up; empty where it is not */
     private void attempt(MoveRecord move, String failure) throws InterruptedException {
-        Attempt attempt = new Attempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
-        long before = Topology.layoutOf(move.getFrom()).generation();
-        Layout holding = attempt.settle();
-        if (holding.generation() == before && failure.isEmpty() && !move.getIsCancelled()) {
-            holding = attempt.carryOut();
+        Layout from = Topology.layoutOf(move.getFrom());
+        Attempt attempt = attemptAt(move);
+        Layout holding;
+        try {
+            holding = attempt.settle();
+        } catch (Setback refused) {
+            if (!refused.isFinal()) {
+                throw refused;
+            }
+            // Nothing will come of this move, and it must not keep others from beginning.
+            moves.end(move, from, refused.reason());
+            return;
         }
-        boolean hasMoved = holding.generation() > before;
-        if (hasMoved) {
-            attempt.awaitEverywhere(holding);
+        if (holding.generation() == from.generation() && failure.isEmpty() && !move.getIsCancelled()) {
+            try {
+                holding = attempt.carryOut();
+            } catch (Setback setback) {
+                // At once: clients may be waiting.
+                var _ = attemptAt(move).settle();
+                throw setback;
+            }
         }
+        boolean hasMoved = holding.generation() > from.generation();
         if (move.getIsCancelled()) {
             moves.end(move, holding, hasMoved ? "the keys have moved already" : "");
-        } else {
-            moves.end(move, holding, hasMoved ? "" : failure);
+            return;
         }
+        if (hasMoved) {
+            attempt.requireEverywhere(holding);
+        }
+        moves.end(move, holding, hasMoved ? "" : failure);
+    }
+
+    private Attempt attemptAt(MoveRecord move) {
+        return new Attempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
     }
 
     private Replica replica(String group) {
         return store.replica(group).orElseThrow(() -> Setback.passing("this node has no replica of group " + group));
+    }
+
+    /** What is to be done in a group for a database that is not moving. */
+    private Optional<Work> leftOver(Replica replica, Database database, Layout holding) {
+        Residence residence = replica.residences().get(database.id());
+        if (residence != null
+                && residence.stage() == Residence.Stage.LEFT
+                && residence.next().generation() > holding.generation()) {
+            return Optional.of(() -> takeBack(database.id(), residence));
+        }
+        return isUntidy(replica, database, holding) && isServed(database.id(), holding)
+                ? Optional.of(() -> tidy(replica, database.id(), holding))
+                : Optional.empty();
     }
 
     /** Whether a group has not heard of the layout that holds, or still has keys that are another's. */
@@ -165,6 +201,28 @@ public final class Mover implements AutoCloseable {
         long own = residence.next().generation();
         return own < holding.generation()
                 || (own == holding.generation() && residence.stage() != Residence.Stage.SETTLED);
+    }
+
+    /** Whether each group of a layout shows here that it serves its keys. Nothing is swept on hearsay: it may be the only copy. */
+    private boolean isServed(int database, Layout layout) {
+        return layout.groups().stream()
+                .allMatch(group -> store.replica(group)
+                        .filter(Replica::isServing)
+                        .map(replica -> replica.residences().get(database))
+                        .filter(residence -> !layout.givesMore(group, residence.next()))
+                        .isPresent());
+    }
+
+    /** Settles a move that the catalog has ended while another mover was just switching. */
+    private void takeBack(int database, Residence left) throws InterruptedException {
+        var _ = attemptAt(MoveRecord.newBuilder()
+                        .setDatabase(database)
+                        .setSource(left.group())
+                        .setTarget(left.next().receiverSince(left.layout()).orElseThrow())
+                        .setFrom(ByteString.copyFrom(left.layout().encoded()))
+                        .setTo(ByteString.copyFrom(left.next().encoded()))
+                        .build())
+                .settle();
     }
 
     private void tidy(Replica replica, int database, Layout holding) throws InterruptedException {

@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.MoveSteps;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.router.Errands;
 import java.util.Objects;
@@ -61,8 +62,9 @@ final class Steps {
             throw Setback.passing(String.valueOf(unanswered.getMessage()));
         }
         if (!(done.reply() instanceof Reply.Bulk(Bytes encoded))) {
-            throw Setback.passing("group " + group + " has answered: "
-                    + (done.reply() instanceof Reply.Failure refusal ? refusal.line() : done.reply()));
+            String reason = "group " + group + " has answered: "
+                    + (done.reply() instanceof Reply.Failure refusal ? refusal.line() : done.reply());
+            throw done.reply().equals(MoveSteps.OVERTAKEN) ? Setback.passing(reason) : Setback.lasting(reason);
         }
         residence = Residence.decoded(encoded);
         entry = done.entry();

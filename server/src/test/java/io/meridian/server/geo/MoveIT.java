@@ -3,8 +3,16 @@ package io.meridian.server.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.engine.testing.differential.RespValue;
+import io.meridian.router.Errands;
+import io.meridian.router.Router;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -172,6 +180,43 @@ final class MoveIT {
 
             operator.carryOut("us-1", MOVE + "eu&run=1");
             assertThat(client.pipeline(List.of("INCR key:1", "DBSIZE"))).containsExactly("2", "100");
+        }
+    }
+
+    @Test
+    void whatAMoverHasLeftBehindCostsNoKey() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Client client = cluster.client("us-1")) {
+            fill(client, "key:", 100);
+            Layout first = Layout.first("us/0");
+            Layout next = first.moved(Bytes.EMPTY, "eu/0");
+            Router router = cluster.node("us-1").router();
+            Errands errands = router.errands();
+
+            // The source has left for a move that the catalog has ended.
+            errands.run("us/0", 0, MoveCommands.line(Step.ADOPT, "us/0", 0, first));
+            assertThat(errands.run("us/0", 0, MoveCommands.line(Step.LEAVE, "us/0", 1, next))
+                            .reply())
+                    .isInstanceOf(Reply.Bulk.class);
+            Await.until("it serves again", () -> client.run("DBSIZE").equals("100"));
+
+            // The source's node is told of an opening that the target has lost.
+            router.layouts().switchTo(0, next, 0);
+            // Meanwhile another database is to go to a group that has keys of it, and so refuses for good.
+            errands.run("us/0", 1, Args.of("SET", "stray", "1"));
+            Await.until(
+                    "that is given up",
+                    () -> operator.give("us-1", "move-database?name=eu&to=us&run=1")
+                            .body()
+                            .contains("could not move"));
+            operator.carryOut("us-1", "add-group?region=eu&run=2");
+
+            assertThat(cluster.replica("us-1", "us").residences())
+                    .extractingByKey(0)
+                    .extracting(Residence::layout)
+                    .isEqualTo(first);
         }
     }
 
