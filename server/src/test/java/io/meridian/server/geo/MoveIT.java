@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -217,6 +218,47 @@ final class MoveIT {
                     .extractingByKey(0)
                     .extracting(Residence::layout)
                     .isEqualTo(first);
+        }
+    }
+
+    @Test
+    void aLargeKeyThatKeepsChangingNeedsALongerPause() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Client client = cluster.client("us-1")) {
+            client.run("RPUSH list " + "x".repeat(1 << 20));
+            // Each piece of the key takes a round trip now, on any machine.
+            operator.carryOut("us-1", "set-voters?group=eu/0&voter=eu-1&voter=us-1");
+            cluster.roundTripMillis(30);
+            AtomicBoolean isOver = new AtomicBoolean();
+            CompletableFuture<Integer> pushed = CompletableFuture.supplyAsync(
+                    () -> {
+                        int length = 1;
+                        while (!isOver.get()) {
+                            assertThat(client.number("RPUSH list x")).isEqualTo(++length);
+                        }
+                        return length;
+                    },
+                    task -> Thread.ofPlatform().daemon().start(task));
+            try {
+                String hasty = "move-database?pause-ms=100&name=default&to=eu&run=";
+                Await.until(
+                        "it is given up",
+                        () -> operator.give("us-1", hasty + 1).body().contains("Allow more with --pause-ms"));
+
+                Await.until(
+                        "it is tried again",
+                        () -> operator.give("us-1", hasty + 2).statusCode() == 202);
+                operator.carryOut("us-1", "cancel-move?run=3");
+                assertThat(operator.carryOut("us-1", "databases")).containsPattern("default +- +us/0");
+
+                operator.carryOut("us-1", MOVE + "eu&run=4");
+            } finally {
+                isOver.set(true);
+            }
+
+            assertThat((long) pushed.get()).isEqualTo(client.number("LLEN list"));
         }
     }
 
