@@ -80,7 +80,8 @@ final class Asking implements Query {
 
     /**
      * Asks a query: gives its reply, its refusal, or an error where it broke. Null if the leader is to be asked: the
-     * state is older than the level allows, the replica does not serve the keys, or the query met a key that has only just ended, and is not eventual.
+     * state is older than the level allows, the replica does not serve the keys, or the query met a key that has only
+     * just ended, and is not eventual.
      */
     @Nullable
     Reply ask(Replica of, int databaseId, int number, Query asked, Consistency at) {

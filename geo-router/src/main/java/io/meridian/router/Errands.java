@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
 import java.util.Collection;
 import java.util.Set;
@@ -13,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Has groups apply commands of this node's own, one after the other, each at most once. For one thread, which waits. */
+/**
+ * Has groups apply commands of this node's own, one after the other, each at most once. For one thread, which waits.
+ */
 public final class Errands {
     /** For so long one node's answer is waited for, before the leader is looked up again. */
     private static final long ANSWER_MILLIS = 2_000;
@@ -46,15 +49,9 @@ public final class Errands {
         sequence++;
         while (true) {
             Answer answer = new Answer(route);
-            if (answer.node().isEmpty()) {
-                answer.failed(Bundle.Outcome.NOT_APPLIED, "it has no leader");
-            } else {
-                Bundle bundle = new Bundle(origin, sequence);
-                bundle.attempt(++attempt);
-                bundle.ackedBelow(sequence);
-                bundle.write(database, 0, router.commands().require(line).spec(), line);
-                router.submit(route, answer.node(), bundle, answer);
-            }
+            Bundle bundle = new Bundle(origin, sequence);
+            bundle.write(database, 0, router.commands().require(line).spec(), line);
+            answer.send(router, bundle, ++attempt);
             Done done = answer.ended.await(ANSWER_MILLIS, TimeUnit.MILLISECONDS) ? answer.done : null;
             if (done != null) {
                 return done;
@@ -66,7 +63,26 @@ public final class Errands {
         }
     }
 
-    /** Asks some nodes whether they have applied an entry, and gives those that say so before a request would time out. */
+    /** Whether this node's replica comes to serve with an entry before a request would time out. */
+    public boolean awaitAppliedHere(Layout.Fence entry) throws InterruptedException {
+        Replica replica =
+                router.findRoute(entry.group()).map(GroupRoute::replica).orElse(null);
+        if (replica == null) {
+            return false;
+        }
+        CountDownLatch told = new CountDownLatch(1);
+        Runnable forget = replica.whenApplied(entry.index(), router.requestTimeoutMillis(), _ -> told.countDown());
+        try {
+            var _ = told.await(router.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
+        } finally {
+            forget.run();
+        }
+        return replica.isServing() && replica.appliedIndex() >= entry.index();
+    }
+
+    /**
+     * Asks some nodes whether they have applied an entry, and gives those that say so before a request would time out.
+     */
     public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
         Set<String> arrived = ConcurrentHashMap.newKeySet();
         CountDownLatch left = new CountDownLatch(nodes.size());
@@ -87,14 +103,14 @@ public final class Errands {
         return Set.copyOf(arrived);
     }
 
-    private static final class Answer extends LeaderQuestion implements Peers.ForwardCompletion {
+    private static final class Answer extends OwnBundle {
         private final GroupRoute route;
         final CountDownLatch ended = new CountDownLatch(1);
         volatile @Nullable Done done;
         volatile String reason = "its leader does not answer";
 
         Answer(GroupRoute route) {
-            super(route.leader().orElse(""));
+            super(route);
             this.route = route;
         }
 
@@ -105,12 +121,8 @@ public final class Errands {
         }
 
         @Override
-        public void failed(Bundle.Outcome outcome, String given) {
+        void unanswered(String given) {
             reason = given;
-            // A node whose disk is full leads all the same.
-            if (outcome != Bundle.Outcome.TAKES_NO_WRITES) {
-                var _ = noteFailure(route);
-            }
             ended.countDown();
         }
     }

@@ -67,7 +67,9 @@ public final class Layouts {
         databases.values().forEach(one -> learn(one, topology.layoutOf(one.database)));
     }
 
-    /** Forgets what movers have told of a database, because one of its groups was failed over, and may have lost that. */
+    /**
+     * Forgets what movers have told of a database, because one of its groups was failed over, and may have lost that.
+     */
     synchronized void forget(int database, Topology topology) {
         OfDatabase one = of(database);
         one.newest = topology.layoutOf(one.database);

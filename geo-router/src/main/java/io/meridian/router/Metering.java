@@ -141,18 +141,9 @@ final class Metering {
 
         /** Nobody waits for the answer: what does not arrive is told the next time. */
         private void tell() {
-            GroupRoute route = route();
-            String leader = route.leader().orElse("");
-            if (leader.isEmpty()) {
-                // Makes the route pick a voter, who is asked the next time.
-                var _ = route.failed("", "");
-                return;
-            }
             Bundle bundle = new Bundle(start, ++bundles);
-            bundle.attempt(bundles);
-            bundle.ackedBelow(bundles);
             untold.forEach((day, total) -> bundle.write(database, 0, command, line(total, day)));
-            router.submit(route, leader, bundle, new Told(route, leader));
+            new Told(route()).send(router, bundle, bundles);
         }
     }
 
@@ -161,12 +152,9 @@ final class Metering {
                 sum.readCommands(), sum.writeCommands(), sum.otherCommands(), sum.readBytes(), sum.writtenBytes());
     }
 
-    private static final class Told extends LeaderQuestion implements Peers.ForwardCompletion {
-        private final GroupRoute route;
-
-        Told(GroupRoute route, String leader) {
-            super(leader);
-            this.route = route;
+    private static final class Told extends OwnBundle {
+        Told(GroupRoute route) {
+            super(route);
         }
 
         @Override
@@ -177,12 +165,8 @@ final class Metering {
         }
 
         @Override
-        public void failed(Bundle.Outcome outcome, String reason) {
+        void unanswered(String reason) {
             LOG.debug("{} was not told what clients have used here: {}", node(), reason);
-            // A node whose disk is full leads all the same.
-            if (outcome != Bundle.Outcome.TAKES_NO_WRITES) {
-                var _ = noteFailure(route);
-            }
         }
     }
 }

@@ -8,7 +8,6 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.value.StringValue;
 import io.meridian.router.token.SessionTokens;
@@ -271,7 +270,9 @@ public final class Router {
         return region;
     }
 
-    /** Goes by another version of the topology from now on; {@link #followReplicas} is to follow once the store does. */
+    /**
+     * Goes by another version of the topology from now on; {@link #followReplicas} is to follow once the store does.
+     */
     public void topology(Topology now) {
         Topology before = topology;
         topology = now;
@@ -382,15 +383,6 @@ public final class Router {
     /** A way for one thread to have groups apply commands of this node's own. */
     public Errands errands() {
         return new Errands(this, nextOrigin());
-    }
-
-    /** Hands a bundle without reads to the node that is taken for a group's leader, which may be this one. */
-    void submit(GroupRoute route, String leader, Bundle bundle, Peers.ForwardCompletion completion) {
-        if (leader.equals(self())) {
-            route.replica().submit(bundle, completion);
-        } else {
-            peers.submit(leader, route.name(), bundle, List.of(), completion);
-        }
     }
 
     long nanos() {

@@ -497,7 +497,7 @@ public final class RouterSession implements Session {
     }
 
     @Override
-    public Session.Transacting transactions() {
+    public Transactions transactions() {
         return transactions;
     }
 
@@ -512,11 +512,6 @@ public final class RouterSession implements Session {
         var _ = transactions.begin();
         long memoryBytesMax = home().replica().memoryBytesMax(databaseId());
         transactions.repeatable(new Transaction.Repeatable(key, content, memoryBytesMax), isImplied);
-    }
-
-    /** Whether a command is the EXEC that a frontend has put behind commands that were sent as no transaction. */
-    boolean isImpliedExec(Command command) {
-        return command.spec().has(Flag.ENDS_TRANSACTION) && transactions.isImplied();
     }
 
     @Override

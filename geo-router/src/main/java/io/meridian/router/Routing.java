@@ -30,7 +30,7 @@ final class Routing {
     private Layouts.@Nullable OfDatabase database;
     // What the session goes by; null before its first command that needs a group.
     private @Nullable Homes homes;
-    // The same while all commands go to one group at once; else null.
+    // The same object, or null where the database is split or held.
     private @Nullable Homes plain;
     private @Nullable GroupRoute current;
 
@@ -136,7 +136,9 @@ final class Routing {
         return needed.areSeveral ? Way.SEVERAL : Way.ONE;
     }
 
-    /** Has a blocked command, of which no try is under way, go by the newest layout; refuses it as {@link #wayOf} does. */
+    /**
+     * Has a blocked command, of which no try is under way, go by the newest layout; refuses it as {@link #wayOf} does.
+     */
     void follow(Spec command, Args line) {
         Homes now = newest();
         adopt(now);
@@ -156,7 +158,10 @@ final class Routing {
         }
     }
 
-    /** Shows what this node has of the database in each of its groups, the main one last; nothing of a group that is switching. */
+    /**
+     * Shows what this node has of the database in each of its groups, the main one last; nothing of a group that is
+     * switching.
+     */
     void look(Consumer<KeyspaceView> at) {
         Command.Query query = view -> {
             at.accept(view);

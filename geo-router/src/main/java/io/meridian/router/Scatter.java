@@ -171,7 +171,7 @@ final class Scatter {
                         .toList());
             case ALL_AND ->
                 new Reply.Array(IntStream.range(0, itemsOf(replies.getFirst()).size())
-                        .mapToObj(this::lowestAt)
+                        .mapToObj(this::allHaveAt)
                         .toList());
             case ALL_ANY -> anyOne();
             case IN_TURN -> scanned();
@@ -193,7 +193,7 @@ final class Scatter {
                 .toList());
     }
 
-    private Reply lowestAt(int place) {
+    private Reply allHaveAt(int place) {
         return Reply.Int.of(
                 replies.stream().allMatch(reply -> itemsOf(reply).get(place).equals(Reply.ONE)) ? 1 : 0);
     }

@@ -96,7 +96,7 @@ public final class Sessions {
         tell(database, RouterSession::usersChanged);
     }
 
-    /** Has the clients of a database go on of which keys have gone to another group. */
+    /** Resumes a database's clients after a switch to another group, or one that was taken back. */
     void moved(int database) {
         tell(database, RouterSession::moved);
     }

@@ -206,14 +206,18 @@ final class TrackedKeys implements Session.Tracking {
         }
     }
 
-    /** Forgets the client's writes, because its next ones go to another group, whose bundles have numbers of their own. */
+    /**
+     * Forgets the client's writes, because its next ones go to another group, whose bundles have numbers of their own.
+     */
     void forgetWrites() {
         if (ownWrites != null) {
             ownWrites.clear();
         }
     }
 
-    /** Told that keys have gone to another group: this node may not have applied their last changes in the one before. */
+    /**
+     * Told that keys have gone to another group: this node may not have applied their last changes in the one before.
+     */
     void moved() {
         if (options.mode() != Mode.OFF) {
             allChanged();

@@ -159,9 +159,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         return hasWrites() || memory() <= RequestRoom.SHORT_BYTES_MAX || reads.haveRoom(login.home());
     }
 
-    /** Whether the open transaction was begun by a frontend, and not asked for by its client. */
-    boolean isImplied() {
-        return multi != null && multi.isImplied();
+    /** Whether a command is the EXEC that a frontend has put behind commands that were sent as no transaction. */
+    boolean isImpliedEnd(Command command) {
+        return isEnd(command) && multi != null && multi.isImplied();
     }
 
     int watchCount() {
@@ -210,7 +210,7 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
     /**
      * Makes the open transaction one that its client may send again.
      *
-     * @param isImplied see {@link #isImplied}
+     * @param isImplied see {@link #isImpliedEnd}
      */
     void repeatable(Transaction.Repeatable as, boolean isImplied) {
         java.util.Objects.requireNonNull(multi).repeatable(as, isImplied);

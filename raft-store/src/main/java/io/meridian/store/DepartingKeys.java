@@ -6,7 +6,10 @@ import io.meridian.engine.keyspace.Layout;
 import io.meridian.store.memory.MemoryRoom;
 import java.util.function.LongFunction;
 
-/** A replica, as far as a move needs it that takes keys out of its group. Safe for any thread; each call may wait for an entry. */
+/**
+ * A replica, as far as a move needs it that takes keys out of its group. Safe for any thread; each call may wait for an
+ * entry.
+ */
 public final class DepartingKeys {
     private final AppliedState state;
     private final MemoryRoom room;

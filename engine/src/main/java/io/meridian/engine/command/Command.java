@@ -38,6 +38,9 @@ public abstract sealed class Command {
 
     /** This command, which is run in this way where its keys are in several groups. */
     public final Command spread(Spread how) {
+        if (how.isOfAll() && how != Spread.NOWHERE && (spec.has(Flag.RUNS_COMMANDS) || spec.has(Flag.KNOWS_USERS))) {
+            throw new IllegalArgumentException(spec.name() + " has something else attached than a layout's generation");
+        }
         return this instanceof Read read && how.isOfAll()
                 ? new Read(spec.spread(how), Spread.checking(read.parser), read.blocking)
                 : with(spec.spread(how));

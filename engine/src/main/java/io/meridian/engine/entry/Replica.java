@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Residence;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,7 @@ public interface Replica {
 
     /** What the group holds of the databases that have moved, by their ids, as far as it is applied here. */
     default Map<Integer, Residence> residences() {
-        return Map.of();
+        return Collections.emptyMap();
     }
 
     /** The nodes that keep the group below a level, each with why; empty when it will soon be there. */

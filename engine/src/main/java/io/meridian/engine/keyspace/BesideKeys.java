@@ -14,7 +14,8 @@ import java.util.function.LongConsumer;
 
 /**
  * What the databases of a group have beside their keys: scripts, users, answers to requests that may be repeated, what
- * their clients have used, how far an import is, and which of their keys are here; and the cluster's catalog. Replicated as keys are.
+ * their clients have used, how far an import is, and which of their keys are here; and the cluster's catalog.
+ * Replicated as keys are.
  *
  * <p>Changed under the group's exclusive lock, read under its shared lock.
  */

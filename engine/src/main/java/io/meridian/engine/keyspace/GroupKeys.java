@@ -162,7 +162,10 @@ public final class GroupKeys {
         return residences.partial(database);
     }
 
-    /** Begins to read the keys that a layout gives to another group; under the shared lock. Ends any that was begun before. */
+    /**
+     * Begins to read the keys that a layout gives to another group; under the shared lock. Ends any that was begun
+     * before.
+     */
     public Departure beginDeparture(int database, Layout from, Layout to, String target) {
         if (departure != null) {
             departure.fail("another move has begun");
@@ -358,7 +361,10 @@ public final class GroupKeys {
         return wasThere;
     }
 
-    /** Whether a key is this group's: one that is on its way in or out ends here too, but its clients hear that from its own. */
+    /**
+     * Whether a key is this group's: one that is on its way in or out ends here too, but its clients hear that from its
+     * own.
+     */
     boolean serves(int database, Bytes key) {
         Residence partial = residences.partial(database);
         return partial == null || partial.serves(key);
@@ -392,7 +398,9 @@ public final class GroupKeys {
         return earliest;
     }
 
-    /** Whether all keys of a database are on their way in or out: the group that serves them next tells of their ends. */
+    /**
+     * Whether all keys of a database are on their way in or out: the group that serves them next tells of their ends.
+     */
     private boolean isElsewhere(int database) {
         Residence partial = residences.partial(database);
         return partial != null && !partial.servesAny();

@@ -49,8 +49,8 @@ public interface KeyspaceView {
     long aheadMillis();
 
     /**
-     * What the group serves of the database where that is not all of it; else null. A look at another key is refused with
-     * {@link io.meridian.engine.Errors#MOVED}.
+     * What the group serves of the database where that is not all of it; else null. A look at another key is refused
+     * with {@link io.meridian.engine.Errors#MOVED}.
      */
     @Nullable
     Residence partial();

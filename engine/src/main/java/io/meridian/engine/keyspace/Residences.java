@@ -79,7 +79,9 @@ public final class Residences {
         return taken;
     }
 
-    /** Notes that a client has emptied or exchanged numbered databases: what had arrived, or was swept, is not known. */
+    /**
+     * Notes that a client has emptied or exchanged numbered databases: what had arrived, or was swept, is not known.
+     */
     void emptied(int database) {
         if (isAt(database, Residence.Stage.ARRIVING) || isAt(database, Residence.Stage.SWEEPING)) {
             put(database, Objects.requireNonNull(partial(database)).at(Residence.Stage.SWEEPING));

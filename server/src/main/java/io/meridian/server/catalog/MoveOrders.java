@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The orders that show where databases are, and move them or some of their keys; docs/moves.md has their parameters. */
+/**
+ * The orders that show where databases are, and move them or some of their keys; docs/moves.md has their parameters.
+ */
 public final class MoveOrders {
     private static final int PAUSE_MILLIS_USUAL = 1_000;
     private static final int PAUSE_MILLIS_MIN = 100;

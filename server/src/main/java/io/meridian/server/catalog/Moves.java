@@ -50,7 +50,9 @@ public final class Moves {
         return keeper.topology().move();
     }
 
-    /** Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most. */
+    /**
+     * Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most.
+     */
     public Set<String> askAround() {
         return keeper.survey(false).reports().keySet().stream()
                 .filter(node -> !node.equals(self))
@@ -129,7 +131,8 @@ public final class Moves {
     }
 
     /**
-     * Hands the catalog the end of a move; {@link #underWay} tells whether that has taken it. Blocks some seconds at most.
+     * Hands the catalog the end of a move; {@link #underWay} tells whether that has taken it. Blocks some seconds at
+     * most.
      *
      * @param failure why the layout is not what was ordered; empty where it is
      */

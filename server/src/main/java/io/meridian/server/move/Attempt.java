@@ -14,8 +14,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +34,6 @@ final class Attempt {
     /** Keys end by their dates in the new group: so the calendars of the two may differ by no more. */
     private static final long CALENDARS_MILLIS_MAX = 250;
 
-    private static final long APPLIED_MILLIS = 10_000;
     private static final long BEHIND_MILLIS = 500;
     private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
 
@@ -100,7 +97,7 @@ final class Attempt {
         moves.progress("removes what earlier moves have left", 0, 0);
         ofSource.sweep();
         ofTarget.sweep();
-        awaitHere(source, ofSource.entry());
+        awaitHere(ofSource.entry());
         DepartingKeys keys = source.departing();
         long total = keys.memoryBytes(move.getDatabase());
         // How much a prefix has shows only while it is copied.
@@ -122,7 +119,10 @@ final class Attempt {
         }
     }
 
-    /** Waits until each region that answers has the copy, so that it can read there at once; gives the nodes that answer. */
+    /**
+     * Waits until each region that answers has the copy, so that it can read there at once; gives the nodes that
+     * answer.
+     */
     private Set<String> awaitCopy(Copy copy, long total) throws InterruptedException {
         while (true) {
             Set<String> nodes = moves.askAround();
@@ -164,7 +164,7 @@ final class Attempt {
         }
     }
 
-    /** Refuses calendars that differ; gives how much further the target's time is ahead of its own than the source's. */
+    /** Refuses calendars that differ. Returns the target's lead over its calendar, less the source's. */
     private long requireCalendars() {
         long millis = Math.abs(source.calendarMicros() - target.calendarMicros()) / 1_000;
         if (millis > CALENDARS_MILLIS_MAX) {
@@ -200,7 +200,7 @@ final class Attempt {
         moves.hold(move, from, nodes);
         ofSource.take(Step.LEAVE, to);
         long leftMicros = source.calendarMicros();
-        awaitHere(source, ofSource.entry());
+        awaitHere(ofSource.entry());
         lastRoundNanos = OptionalLong.of(System.nanoTime());
         copy.round();
         // A key that was shown as ended must not come back in a group whose time is a little behind.
@@ -216,19 +216,16 @@ final class Attempt {
         return opened;
     }
 
-    private static void awaitHere(Replica replica, Layout.Fence entry) throws InterruptedException {
-        BlockingQueue<Boolean> isApplied = new ArrayBlockingQueue<>(1);
-        Runnable forget = replica.whenApplied(entry.index(), APPLIED_MILLIS, isApplied::add);
-        try {
-            if (!Boolean.TRUE.equals(isApplied.poll(APPLIED_MILLIS, TimeUnit.MILLISECONDS)) || !replica.isServing()) {
-                throw Setback.passing("this node's replica of group " + replica.group() + " does not catch up");
-            }
-        } finally {
-            forget.run();
+    private void awaitHere(Layout.Fence entry) throws InterruptedException {
+        if (!errands.awaitAppliedHere(entry)) {
+            throw Setback.passing("this node's replica of group " + entry.group() + " does not catch up");
         }
     }
 
-    /** Refuses to go on until each region that answers has the move in both groups: the old keys go next, and a region may be lost. */
+    /**
+     * Refuses to go on until each region that answers has the move in both groups: the old keys go next, and a region
+     * may be lost.
+     */
     void requireEverywhere(Layout opened) throws InterruptedException {
         Set<String> nodes = moves.askAround();
         for (Layout.Fence fence : opened.fences()) {

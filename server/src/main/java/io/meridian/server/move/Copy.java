@@ -21,7 +21,10 @@ final class Copy implements AutoCloseable {
     private long bytes;
     private String largest = "";
 
-    /** @param check is told before each batch how many bytes of heap it takes, and 0 between its pieces; it may throw {@link Setback} */
+    /**
+     * @param check is told before each batch how many bytes of heap it takes, and 0 between its pieces; it may throw
+     * {@link Setback}
+     */
     Copy(DepartingKeys source, Departure departure, Steps target, LongConsumer check) {
         this.source = source;
         this.departure = departure;

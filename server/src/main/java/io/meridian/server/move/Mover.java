@@ -56,7 +56,10 @@ public final class Mover implements AutoCloseable {
         moves.attend(layouts);
     }
 
-    /** Begins what is to be done, if anything; about once a second, and with each version of the topology. Does not block. */
+    /**
+     * Begins what is to be done, if anything; about once a second, and with each version of the topology. Does not
+     * block.
+     */
     public synchronized void look() {
         if (isClosed || (thread != null && thread.isAlive())) {
             return;
@@ -152,10 +155,14 @@ public final class Mover implements AutoCloseable {
         if (holding.generation() == from.generation() && failure.isEmpty() && !move.getIsCancelled()) {
             try {
                 holding = attempt.carryOut();
-            } catch (Setback setback) {
+            } catch (RuntimeException failed) {
                 // At once: clients may be waiting.
                 var _ = attemptAt(move).settle();
-                throw setback;
+                if (failed instanceof Setback) {
+                    throw failed;
+                }
+                LOG.error("a move has failed", failed);
+                throw Setback.passing(failed.toString());
             }
         }
         boolean hasMoved = holding.generation() > from.generation();
@@ -203,7 +210,10 @@ public final class Mover implements AutoCloseable {
                 || (own == holding.generation() && residence.stage() != Residence.Stage.SETTLED);
     }
 
-    /** Whether each group of a layout shows here that it serves its keys. Nothing is swept on hearsay: it may be the only copy. */
+    /**
+     * Whether each group of a layout shows here that it serves its keys. Nothing is swept on hearsay: it may be the
+     * only copy.
+     */
     private boolean isServed(int database, Layout layout) {
         return layout.groups().stream()
                 .allMatch(group -> store.replica(group)

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Has one group take the steps of a move of one database; each throws {@link Setback} where it may not have. For one thread. */
+/**
+ * Has one group take the steps of a move of one database; each throws {@link Setback} where it may not have. For one
+ * thread.
+ */
 final class Steps {
     private final Errands errands;
     private final String group;

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.entry.Bundle;
+import java.util.List;
+
+/**
+ * Sends a bundle of the node's own writes, once, to the node that is taken for a group's leader; extended by what takes
+ * the answer.
+ */
+abstract class OwnBundle extends LeaderQuestion implements Peers.ForwardCompletion {
+    private final GroupRoute route;
+
+    OwnBundle(GroupRoute route) {
+        super(route.leader().orElse(""));
+        this.route = route;
+    }
+
+    /** @param attempt higher than any before it of the bundle's origin, which waits for no earlier bundle */
+    final void send(Router router, Bundle bundle, int attempt) {
+        bundle.attempt(attempt);
+        bundle.ackedBelow(bundle.sequence());
+        if (node().isEmpty()) {
+            failed(Bundle.Outcome.NOT_APPLIED, "it has no leader");
+        } else if (node().equals(router.self())) {
+            route.replica().submit(bundle, this);
+        } else {
+            router.peers().submit(node(), route.name(), bundle, List.of(), this);
+        }
+    }
+
+    @Override
+    public final void failed(Bundle.Outcome outcome, String reason) {
+        // A node whose disk is full leads all the same.
+        if (outcome != Bundle.Outcome.TAKES_NO_WRITES) {
+            var _ = noteFailure(route);
+        }
+        unanswered(reason);
+    }
+
+    /** Told that the bundle was not applied, or may not have been; the route knows whom to ask next. */
+    abstract void unanswered(String reason);
+}
