@@ -91,8 +91,8 @@ public final class Args {
     }
 
     /**
-     * Attaches what the node that took the command says beside its client's words: the caller's rights, or the
-     * configuration's users. It stays with the line wherever that goes.
+     * Attaches what the node that took the command says beside its client's words: the caller's rights, the
+     * configuration's users, or the generation of a layout. It stays with the line wherever that goes.
      *
      * @param what its array must not change
      */

@@ -61,7 +61,7 @@ public final class ReplyCodec {
         return read(in, DEPTH_MAX);
     }
 
-    /** How many bytes {@link #write} appends. */
+    /** Exactly how many bytes {@link #write} appends, for a message that must fit; limits go by {@code ReplySize}. */
     public static long length(Reply reply) {
         return switch (reply) {
             case Reply.Status status ->
