@@ -393,6 +393,7 @@ public final class TopologyEdit {
                 .setChange(Change.newBuilder()
                         .setDescription(description)
                         .setRun(run)
+                        .setSince(version)
                         .setIsUnderWay(true)
                         .addAllAwaited(awaited));
         return now();

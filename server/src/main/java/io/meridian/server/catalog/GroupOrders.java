@@ -36,7 +36,7 @@ record GroupOrders(Changes changes, BiPredicate<Group, Survey> isNeeded) {
         }
         return changes.make(wish, (edit, survey) -> {
             requireRegion(region, survey.topology());
-            var _ = edit.addGroup(region, voters, survey::answers);
+            var _ = edit.addGroup(region, voters, survey::mayVote);
         });
     }
 
@@ -61,7 +61,7 @@ record GroupOrders(Changes changes, BiPredicate<Group, Survey> isNeeded) {
             boolean goesOn = true;
             while (goesOn) {
                 // A dry run shows where all rounds lead.
-                goesOn = edit.balanceOnce(regions, survey::answers) && request.isDryRun();
+                goesOn = edit.balanceOnce(regions, survey::mayVote) && request.isDryRun();
             }
         });
     }

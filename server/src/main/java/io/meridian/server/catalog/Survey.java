@@ -27,6 +27,11 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
         return reports.containsKey(node);
     }
 
+    /** Whether a node can be given a vote: it answers, and none of its replicas has stopped. */
+    boolean mayVote(NodeId node) {
+        return answers(node) && reports.getOrDefault(node, List.of()).stream().noneMatch(ReplicaReport::getIsStopped);
+    }
+
     /** The report on a node's replica, unless that is of another epoch than the group's. */
     Optional<ReplicaReport> of(NodeId node, Group group) {
         return reports.getOrDefault(node, List.of()).stream()
@@ -69,7 +74,8 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
     /** The groups that the change under way waits for: of a fail-over its own, for others may be lost too; else all. */
     private List<Group> concerned() {
         List<Group> failedOver = topology.groups().stream()
-                .filter(group -> group.lineage().getEpoch().getNumber() == topology.version())
+                .filter(group -> group.lineage().getEpoch().getNumber()
+                        == topology.record().getChange().getSince())
                 .toList();
         return failedOver.isEmpty() ? topology.groups() : failedOver;
     }

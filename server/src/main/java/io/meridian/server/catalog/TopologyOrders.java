@@ -115,7 +115,7 @@ public final class TopologyOrders {
         NodeId node = new NodeId(request.one("name"));
         return changes.make(wish(request, "remove node " + node), (edit, survey) -> {
             requireOther(List.of(node), request);
-            edit.removeNode(node, survey::answers);
+            edit.removeNode(node, survey::mayVote);
         });
     }
 

@@ -3,7 +3,9 @@ package io.meridian.server.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
@@ -69,6 +71,28 @@ final class FailOverEndTest {
 
         assertThat(whereItLeads(underWay, "ap/0", "eu/0").awaited()).isEmpty();
         assertThat(whereItLeads(underWay, "ap/0").awaited()).contains("group eu/0: waits for a leader");
+    }
+
+    @Test
+    void soItDoesWhenAMoveEndsMeanwhile() throws Exception {
+        TopologyEdit moving = new TopologyEdit(SEED);
+        moving.move(MoveRecord.newBuilder().setDescription("move").build());
+        Topology underWay = TopologyEdit.moved(
+                failedOver(moving.ordered("move", "", _ -> true), FAILED_OVER), Layout.first("eu/0"), "");
+
+        assertThat(whereItLeads(underWay, "ap/0", "eu/0").awaited()).isEmpty();
+    }
+
+    @Test
+    void aNodeWithAStoppedReplicaIsChosenAsNobodysSuccessor() {
+        Survey survey = new Survey(
+                SEED,
+                Map.of(
+                        SURVIVOR,
+                        List.of(ReplicaReport.newBuilder().setIsStopped(true).build())));
+
+        assertThat(survey.answers(SURVIVOR)).isTrue();
+        assertThat(survey.mayVote(SURVIVOR)).isFalse();
     }
 
     @Test
