@@ -65,6 +65,7 @@ class CommandTableTest {
                         "FUNCTION|FLUSH",
                         "MERIDIAN|IMPORT-BEGIN",
                         "MERIDIAN|IMPORT-END",
+                        "MERIDIAN|MOVE",
                         "SCRIPT|FLUSH",
                         "SWAPDB");
     }

@@ -59,7 +59,8 @@ final class CompatibilityPage {
             is compared with redis-server 8.8.0 as far as that has it; the rest follows the reference pages, and JSON those
             of RedisJSON. *Since* is the version that brought it. *Kind* says where it runs: a `read`
             on the nearest replica that is fresh enough, a `write` once on every replica in the order of the log, a `local`
-            command on the node that the client is connected to.
+            command on the node that the client is connected to. In a database with several homes a command on keys of more than
+            one is [refused with `CROSSREGION`, or run in parts](moves.md#a-database-with-several-homes).
 
             """);
         long rows = AllCommands.TABLE.commands().stream()

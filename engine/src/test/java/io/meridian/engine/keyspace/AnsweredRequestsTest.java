@@ -90,7 +90,7 @@ final class AnsweredRequestsTest {
         MemoryAccount other = new MemoryAccount();
         AnsweredRequests copy = new AnsweredRequests(other);
 
-        copy.readFrom(new ByteReader(out.toBytes()));
+        copy.addFrom(new ByteReader(out.toBytes()), 0);
 
         assertThat(copy.find(Bytes.of("a"), 0, memoryBytesMax)).hasValue(new Request("a".hashCode(), 1));
         assertThat(copy.answerTo(Bytes.of("a"))).hasValue(Bytes.of(new byte[5]));
