@@ -344,6 +344,17 @@ public final class Store implements AutoCloseable {
         return memoryByDatabase().getOrDefault(database, 0L);
     }
 
+    /** The most that a database takes in any one group: that is what its own limit holds for. */
+    public long memoryBytesInOneGroup(int database) {
+        long most = 0;
+        for (Replica replica : replicas.values()) {
+            Map<Integer, Long> bytes = new HashMap<>();
+            replica.addMemory(bytes);
+            most = Math.max(most, bytes.getOrDefault(database, 0L));
+        }
+        return most;
+    }
+
     /** The most bytes that keys and values took since the start, as seen at each tick and each call of this. */
     public long memoryBytesPeak() {
         memoryBytesPeak.accumulate(memoryBytes());

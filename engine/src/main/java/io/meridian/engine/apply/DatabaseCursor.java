@@ -5,7 +5,10 @@ import io.meridian.engine.keyspace.FunctionLibraries.Library;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks one database as it was when this was begun, while entries go on being applied.
@@ -18,6 +21,7 @@ public final class DatabaseCursor {
     private final long index;
     private final KeyspaceView times;
     private final List<Library> libraries;
+    private final @Nullable Residence residence;
     private final KeysSnapshot keys;
 
     DatabaseCursor(GroupState state, int database) {
@@ -27,8 +31,11 @@ public final class DatabaseCursor {
         GroupKeys none = new GroupKeys(0);
         none.aheadMillis(state.aheadMillis());
         this.times = none.view(0, 0, millis, millis, 0);
-        this.libraries = List.copyOf(
-                state.view(database, 0, millis, 0).scripts().libraries().all());
+        this.residence = state.residences().get(database);
+        this.libraries = residence != null && !residence.servesAny()
+                ? List.of()
+                : List.copyOf(
+                        state.view(database, 0, millis, 0).scripts().libraries().all());
         this.keys = state.keys().beginSnapshot(id -> id == database);
     }
 
@@ -44,6 +51,11 @@ public final class DatabaseCursor {
 
     public List<Library> libraries() {
         return libraries;
+    }
+
+    /** Whether the group, which has this name, served all that a layout gives it. The walk may show other keys too. */
+    public boolean hasAllOf(Layout layout, String group) {
+        return residence == null ? layout.generation() == 0 : !layout.givesMore(group, residence.next());
     }
 
     /** How many keys there were, ended ones included. */

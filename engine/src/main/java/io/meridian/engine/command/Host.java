@@ -25,7 +25,7 @@ public interface Host {
     Map<String, List<String>> info(Session session, Set<String> sections);
 
     /** CLUSTER: the nodes of this region, as this client reaches them. */
-    Shard shard(Session.Caller caller);
+    Shard shard(Session session);
 
     /** CONFIG GET: all settings as they are for a session's database, by Redis' names in lower case and in order. */
     Map<String, String> settings(Session session);

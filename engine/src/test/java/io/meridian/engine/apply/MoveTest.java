@@ -2,6 +2,7 @@
 package io.meridian.engine.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
@@ -13,6 +14,7 @@ import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.keyspace.Departure;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -275,6 +277,35 @@ class MoveTest {
 
         assertThat(us.run("GET a")).isEqualTo(Reply.Bulk.of("1"));
         assertThat(eu.tryStep(Step.OPEN, MOVED)).isEqualTo(MoveSteps.OVERTAKEN);
+    }
+
+    @Test
+    void anExportHasEachKeyOnceOrFails() {
+        us.run("MSET eu:1 1 us:1 1");
+        Departure departure = begin(PLACED);
+        copy(departure);
+        assertThat(exported(FIRST)).isEqualTo(2);
+        assertThatThrownBy(() -> exported(PLACED)).hasMessageContaining("moving from or to group eu/0");
+
+        end(departure, PLACED);
+
+        assertThat(us.state.size() + eu.state.size()).isEqualTo(3);
+        assertThat(exported(PLACED)).isEqualTo(2);
+        assertThatThrownBy(() -> exported(FIRST)).hasMessageContaining("moving from or to group us/0");
+    }
+
+    /** How many keys an export by a layout writes. */
+    private long exported(Layout layout) {
+        RdbExport rdb = new RdbExport(layout, 1 << 16);
+        for (String group : layout.groups()) {
+            DatabaseCursor cursor = (group.equals(us.name) ? us : eu).state.beginWalk(0);
+            try {
+                rdb.write(group, cursor, cursor::take, _ -> {});
+            } finally {
+                cursor.close();
+            }
+        }
+        return rdb.keys();
     }
 
     @Test

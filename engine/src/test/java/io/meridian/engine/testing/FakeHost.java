@@ -74,7 +74,7 @@ public final class FakeHost implements Host, Clients {
     }
 
     @Override
-    public Shard shard(Session.Caller caller) {
+    public Shard shard(Session session) {
         return shard;
     }
 

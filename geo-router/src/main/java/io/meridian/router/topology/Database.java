@@ -2,6 +2,7 @@
 package io.meridian.router.topology;
 
 import io.meridian.engine.keyspace.EvictionPolicy;
+import io.meridian.engine.keyspace.Layout;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,5 +40,10 @@ public record Database(
 
     public RegionId home() {
         return placement.home();
+    }
+
+    /** Where its keys are until they move. */
+    public Layout firstLayout() {
+        return Layout.first(placement.group().toString());
     }
 }

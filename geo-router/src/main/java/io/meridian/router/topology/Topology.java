@@ -191,7 +191,7 @@ public final class Topology {
                 .filter(kept -> kept.getDatabase() == database.id())
                 .findFirst()
                 .map(kept -> layoutOf(kept.getLayout()))
-                .orElseGet(() -> Layout.first(database.placement().group().toString()));
+                .orElseGet(database::firstLayout);
     }
 
     /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */

@@ -5,6 +5,7 @@ import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Change;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.GroupRecord;
+import io.meridian.proto.LayoutRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
@@ -332,6 +333,16 @@ public final class TopologyEdit {
                     + " answer: start the others first");
         }
         return chosen;
+    }
+
+    /** Keeps a database's layout, unless a later one is kept: a cluster that was restored begins without any. */
+    public void note(Database database, Layout layout) {
+        if (layout.generation() > before.layoutOf(database).generation()) {
+            List<LayoutRecord> others = next.getLayoutsList().stream()
+                    .filter(kept -> kept.getDatabase() != database.id())
+                    .toList();
+            next.clearLayouts().addAllLayouts(others).addLayouts(Topology.recordOf(database.id(), layout));
+        }
     }
 
     /** Begins a move, or says something else of the one that is under way. */

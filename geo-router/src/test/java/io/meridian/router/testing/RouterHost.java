@@ -49,7 +49,7 @@ public final class RouterHost implements Host {
     }
 
     @Override
-    public Shard shard(Session.Caller caller) {
+    public Shard shard(Session session) {
         return new Shard("5".repeat(40), List.of(new Shard.Node("1".repeat(40), "127.0.0.1", 6379, 7400, true)));
     }
 

@@ -77,6 +77,17 @@ public final class Recovery {
         }
     }
 
+    /** Whether a group has whole backups, but only from after the goal's time, as one that was added later. */
+    public static boolean beginsAfter(GroupFiles files, Goal goal) throws IOException {
+        if (goal.time().isEmpty()) {
+            return false;
+        }
+        Inventory found = Inventory.read(files);
+        return found.best(_ -> true).isPresent()
+                && found.best(reach -> reach.backup().millis() <= goal.lastMillis())
+                        .isEmpty();
+    }
+
     private Recovered goOn(Inventory found, Inventory.Reach reach, Goal goal) throws IOException {
         Archive archive = found.archive(backup.incarnation());
         completeBackup();

@@ -3,7 +3,10 @@ package io.meridian.server.backup;
 
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.admin.Table;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -45,7 +49,12 @@ public final class BackupReader implements AutoCloseable {
      * @param group as the backup names it; empty for all
      * @param region what the node's region was called in the cluster that made the backup; empty for the same
      */
-    public record Wish(Goal goal, Optional<String> group, Optional<String> region) {}
+    public record Wish(Goal goal, Optional<String> group, Optional<String> region) {
+        /** Whether it names a moment for all groups, and so for all of a database that has moved. */
+        boolean isOfAllGroups() {
+            return group.isEmpty() && goal.index().isEmpty() && goal.backup().isEmpty();
+        }
+    }
 
     private BackupReader(NodeConfig config, Target target, String cluster, Headway headway) {
         this.config = config;
@@ -76,22 +85,36 @@ public final class BackupReader implements AutoCloseable {
 
     /** Recovers each group as a restore would, and keeps nothing of it. */
     public Outcome check(Wish wish) {
-        Collection<String> groups;
+        Set<String> saved;
         try {
-            groups = wish.group().isPresent() ? List.of(wish.group().get()) : GroupFiles.groups(target, cluster);
+            saved = GroupFiles.groups(target, cluster);
         } catch (IOException failed) {
             return Outcome.refused(FileTrouble.text(failed));
         }
+        Collection<String> groups =
+                wish.group().isPresent() ? List.of(wish.group().get()) : saved;
         if (groups.isEmpty()) {
             return new Outcome(Outcome.State.FAILED, target + " has no backup of cluster " + cluster);
         }
+        MovedDatabases moved = new MovedDatabases(saved, group -> recover(group, wish));
         return each(groups, wish, "all that a restore needs is whole", group -> {
-            Recovery.Recovered recovered = recover(group, wish);
-            if (recovered.damage().isPresent()) {
-                throw new UnusableException(recovered.damage().get());
+            // Its state is let go of before another group's is looked at.
+            Row row = whole(group, recover(group, wish), moved);
+            if (wish.isOfAllGroups()) {
+                for (Database database : config.catalog().databases()) {
+                    var _ = moved.requireWhole(database, group);
+                }
             }
-            return Row.of(recovered);
+            return row;
         });
+    }
+
+    private static Row whole(String group, Recovery.Recovered recovered, MovedDatabases moved) throws IOException {
+        if (recovered.damage().isPresent()) {
+            throw new UnusableException(recovered.damage().get());
+        }
+        moved.note(group, recovered);
+        return Row.of(recovered);
     }
 
     /**
@@ -115,11 +138,16 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** The groups with databases that begin in the node's region. */
+    /** The groups that the node's region begins with. */
     private Stream<GroupId> ownGroups() {
-        return config.catalog().databases().stream()
-                .map(database -> database.placement().group())
+        return config.topology().groups().stream()
+                .map(Group::id)
                 .filter(group -> group.home().equals(config.region()));
+    }
+
+    private boolean isFirstOfDatabase(GroupId group) {
+        return config.catalog().databases().stream()
+                .anyMatch(database -> database.placement().group().equals(group));
     }
 
     /**
@@ -129,11 +157,19 @@ public final class BackupReader implements AutoCloseable {
      * @param store the directory of the node's store
      */
     public Outcome restore(Wish wish, Path store, boolean isDryRun) {
-        // By the names that they have in the backup.
+        Set<String> others;
+        Set<String> saved;
+        try {
+            others = GroupFiles.groups(target, cluster);
+            saved = savedBy(wish.goal(), others);
+        } catch (IOException failed) {
+            return Outcome.refused(FileTrouble.text(failed));
+        }
+        // By the names that they have in the backup. Keys may have moved to one in which no database begins.
         Map<String, GroupId> groups = new TreeMap<>();
         for (GroupId own : ownGroups().toList()) {
             String name = wish.region().orElse(own.home().name()) + "/" + own.shard();
-            if (wish.group().map(name::equals).orElse(true)) {
+            if (wish.group().map(name::equals).orElse(true) && (isFirstOfDatabase(own) || saved.contains(name))) {
                 groups.put(name, own);
             }
         }
@@ -143,25 +179,21 @@ public final class BackupReader implements AutoCloseable {
                     + " is at home in region " + config.region() + ": node " + config.node()
                     + " gets its copies from the other regions");
         }
-        Set<String> others;
         try {
             for (GroupId own : groups.values()) {
                 new RestoredReplica(store, own.toString()).requireNoReplica();
             }
-            others = GroupFiles.groups(target, cluster);
         } catch (StoreException taken) {
             return Outcome.refused(String.valueOf(taken.getMessage()));
-        } catch (IOException failed) {
-            return Outcome.refused(FileTrouble.text(failed));
         }
+        Fit fit = new Fit(wish, new MovedDatabases(saved, group -> recover(group, wish)));
         others.removeAll(groups.keySet());
-        if (wish.group().isEmpty()
-                && wish.goal().index().isEmpty()
-                && wish.goal().backup().isEmpty()) {
+        if (wish.isOfAllGroups()) {
             String prefix = wish.region().orElse(config.region().name()) + "/";
-            List<String> unused =
-                    others.stream().filter(group -> group.startsWith(prefix)).toList();
-            Optional<Outcome> hindrance = keysLeftIn(unused, wish);
+            List<String> unused = others.stream()
+                    .filter(group -> group.startsWith(prefix) && saved.contains(group))
+                    .toList();
+            Optional<Outcome> hindrance = keysLeftIn(unused, wish, fit);
             if (hindrance.isPresent()) {
                 return hindrance.get();
             }
@@ -177,32 +209,43 @@ public final class BackupReader implements AutoCloseable {
         }
         return each(groups.keySet(), wish, done, group -> {
             GroupId own = Objects.requireNonNull(groups.get(group));
-            return isDryRun ? Row.of(fitting(recover(group, wish), own)) : restore(group, wish, own, store);
+            return isDryRun ? Row.of(fit.recovered(group, own)) : restore(group, fit, own, store);
         });
     }
 
-    /** Refuses to leave out groups of the region that have keys, though the configuration has no database in them. */
-    private Optional<Outcome> keysLeftIn(List<String> unused, Wish wish) {
+    /** Those of some groups that were there at the goal's time. */
+    private Set<String> savedBy(Goal goal, Set<String> groups) throws IOException {
+        Set<String> saved = new TreeSet<>();
+        for (String group : groups) {
+            if (!Recovery.beginsAfter(new GroupFiles(target, cluster, group), goal)) {
+                saved.add(group);
+            }
+        }
+        return saved;
+    }
+
+    /** Refuses to leave out groups of the region that have keys, though the configuration lacks them. */
+    private Optional<Outcome> keysLeftIn(List<String> unused, Wish wish, Fit fit) {
         if (unused.isEmpty()) {
             return Optional.empty();
         }
         Outcome checked = each(unused, wish, "", group -> {
             GroupId own = new GroupId(config.region(), GroupId.parse(group).shard());
-            return Row.of(fitting(recover(group, wish), own));
+            return Row.of(fit.recovered(group, own));
         });
         return checked.state() == Outcome.State.DONE
                 ? Optional.empty()
                 : Optional.of(new Outcome(
                         checked.state(),
-                        "nothing was restored: the configuration has no database in these groups. Give the region its 'groups', or restore the others one by one, with --group",
+                        "nothing was restored: the configuration lacks these groups. Give the region its 'groups', or restore the others one by one, with --group",
                         checked.table(),
                         0,
                         0));
     }
 
-    private Row restore(String group, Wish wish, GroupId own, Path store) throws IOException, StoreException {
+    private Row restore(String group, Fit fit, GroupId own, Path store) throws IOException, StoreException {
         RestoredReplica replica = new RestoredReplica(store, own.toString());
-        Unchecked unchecked = write(fitting(recover(group, wish), own), group, replica);
+        Unchecked unchecked = write(fit.recovered(group, own), group, replica);
         headway.tell("group " + group + ": reading what was written", 0, 0);
         replica.finish(unchecked.written(), AllCommands.TABLE);
         return unchecked.row();
@@ -225,24 +268,66 @@ public final class BackupReader implements AutoCloseable {
                 (step, done, total) -> headway.tell("group " + group + ": " + step, done, total));
     }
 
-    /** Refuses a state whose keys would be shown to the users of another database, or to nobody. */
-    private Recovery.Recovered fitting(Recovery.Recovered recovered, GroupId own) throws StoreException {
-        GroupState state = recovered.state();
-        for (Map.Entry<Integer, String> saved : recovered.databases().entrySet()) {
-            int id = saved.getKey();
-            Optional<String> here = config.catalog()
-                    .find(id)
-                    .filter(database -> database.placement().group().equals(own))
-                    .map(Database::name);
-            boolean hasKeys = id < state.databases() && state.memoryBytes(id) > 0;
-            // One without keys may still have users.
-            if ((hasKeys || here.isPresent()) && !here.equals(Optional.of(saved.getValue()))) {
-                throw new StoreException("in the backup the id " + id + " is of database '" + saved.getValue()
-                        + "': the configuration must have that one too, with this id"
-                        + (hasKeys ? " and the home " + own.home() + ", in group " + own.shard() : ""));
+    /** Recovers groups, and refuses one whose keys would be shown to the users of another database, or to nobody. */
+    private final class Fit {
+        private final Wish wish;
+        private final MovedDatabases moved;
+
+        Fit(Wish wish, MovedDatabases moved) {
+            this.wish = wish;
+            this.moved = moved;
+        }
+
+        /** The group that the backup calls so, which is to be the other one in the new cluster. */
+        Recovery.Recovered recovered(String group, GroupId own) throws IOException, StoreException {
+            Recovery.Recovered recovered = recover(group, wish);
+            moved.note(group, recovered);
+            GroupState state = recovered.state();
+            for (Map.Entry<Integer, String> saved : recovered.databases().entrySet()) {
+                int id = saved.getKey();
+                Residence residence = state.residences().get(id);
+                Optional<Database> here = config.catalog()
+                        .find(id)
+                        .filter(database -> residence != null
+                                || database.placement().group().equals(own));
+                boolean hasKeys = id < state.databases() && state.memoryBytes(id) > 0;
+                // One without keys may still have users.
+                if ((hasKeys || here.isPresent()) && !here.map(Database::name).equals(Optional.of(saved.getValue()))) {
+                    throw new StoreException("in the backup the id " + id + " is of database '" + saved.getValue()
+                            + "': the configuration must have that one too, with this id"
+                            + (hasKeys && residence == null
+                                    ? " and the home " + own.home() + ", in group " + own.shard()
+                                    : ""));
+                }
+                if (residence != null && here.isPresent()) {
+                    requireGroups(here.get(), residence, own);
+                }
+            }
+            return recovered;
+        }
+
+        /** Refuses unless the new cluster has all groups of a database that has moved, or was about to. */
+        private void requireGroups(Database database, Residence residence, GroupId own)
+                throws IOException, StoreException {
+            String name = "database '" + database.name() + "'";
+            if (!residence.group().equals(own.toString())) {
+                throw new StoreException(name + " has been in a move, so its groups must keep their names: "
+                        + residence.group() + " cannot become " + own);
+            }
+            Layout holding =
+                    wish.isOfAllGroups() ? moved.requireWhole(database, residence.group()) : residence.layout();
+            if (holding.generation() == 0 && !holding.placesLike(database.firstLayout())) {
+                throw new StoreException(name + " must begin in group " + holding.main() + ", as in the backup");
+            }
+            for (String group : holding.groups()) {
+                GroupId id = GroupId.parse(group);
+                if (config.topology().findGroup(id).isEmpty()) {
+                    throw new StoreException(name + " has keys in group " + group + ", which the configuration lacks:"
+                            + " it needs the region " + id.home() + " with 'groups: " + (id.shard() + 1)
+                            + "' or more, and for each database the 'group' in which that began");
+                }
             }
         }
-        return recovered;
     }
 
     /** What is told of a recovered state. */

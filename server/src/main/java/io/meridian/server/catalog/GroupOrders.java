@@ -7,20 +7,22 @@ import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Region;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * The orders that add and remove groups, and spread their votes; docs/groups.md has their parameters.
  *
- * @param isNeeded whether a group has databases or keys
+ * @param needed tells for an edit whether a group has databases or keys
  */
-record GroupOrders(Changes changes, BiPredicate<Group, Survey> isNeeded) {
+record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Predicate<Group>> needed) {
     void addTo(Orders orders) {
         orders.add("add-group", Order.Right.ADMIN, this::addGroup);
         orders.add("remove-group", Order.Right.ADMIN, this::removeGroup);
@@ -44,7 +46,7 @@ record GroupOrders(Changes changes, BiPredicate<Group, Survey> isNeeded) {
         GroupId id = GroupId.parse(request.one("group"));
         return changes.make(
                 TopologyOrders.wish(request, "remove group " + id),
-                (edit, survey) -> edit.removeGroup(id, group -> isNeeded.test(group, survey)));
+                (edit, survey) -> edit.removeGroup(id, needed.apply(edit, survey)));
     }
 
     private Outcome balance(Order.Request request) {

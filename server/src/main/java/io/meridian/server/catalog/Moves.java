@@ -50,9 +50,12 @@ public final class Moves {
         return keeper.topology().move();
     }
 
-    /**
-     * Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most.
-     */
+    /** Whether that move is of a database. */
+    public boolean isMoving(int database) {
+        return underWay().filter(move -> move.getDatabase() == database).isPresent();
+    }
+
+    /** Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most. */
     public Set<String> askAround() {
         return keeper.survey(false).reports().keySet().stream()
                 .filter(node -> !node.equals(self))

@@ -2,6 +2,8 @@
 package io.meridian.server.catalog;
 
 import io.meridian.proto.Change;
+import io.meridian.router.Layouts;
+import io.meridian.router.topology.Database;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
@@ -27,9 +29,11 @@ public final class TopologyOrders {
 
     private final NodeConfig config;
     private final CatalogKeeper keeper;
+    private final Layouts layouts;
     private final Changes changes;
 
-    public TopologyOrders(NodeConfig config, CatalogKeeper keeper) {
+    public TopologyOrders(NodeConfig config, CatalogKeeper keeper, Layouts layouts) {
+        this.layouts = layouts;
         this.config = config;
         this.keeper = keeper;
         this.changes = new Changes(keeper);
@@ -46,7 +50,7 @@ public final class TopologyOrders {
         orders.add("remove-region", Order.Right.ADMIN, this::removeRegion);
         orders.add("switch-over", Order.Right.ADMIN, this::switchOver);
         orders.add("fail-over", Order.Right.ADMIN, this::failOver);
-        new GroupOrders(changes, this::isNeeded).addTo(orders);
+        new GroupOrders(changes, this::needed).addTo(orders);
     }
 
     private Outcome show() {
@@ -179,17 +183,20 @@ public final class TopologyOrders {
         return changes.make(wish(request, "remove region " + region), (edit, survey) -> {
             requireOther(
                     edit.now().nodesOf(region).stream().map(NodeAddress::id).toList(), request);
-            edit.removeRegion(region, group -> isNeeded(group, survey));
+            edit.removeRegion(region, needed(edit, survey));
         });
     }
 
-    /** Whether a group has databases, or keys of one that this node's configuration lacks. */
-    private boolean isNeeded(Group group, Survey survey) {
-        return hasDatabase(group) || survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0);
-    }
-
-    private boolean hasDatabase(Group group) {
-        return keeper.topology().hasDatabase(group.id(), config.catalog().databases());
+    /**
+     * Tells for an edit that removes groups whether one has databases, or keys of one that this node's configuration
+     * lacks. The edit first notes moves that only the groups know of, as after a restore.
+     */
+    private Predicate<Group> needed(TopologyEdit edit, Survey survey) {
+        List<Database> databases = config.catalog().databases();
+        databases.forEach(database -> edit.note(database, layouts.now(database.id())));
+        Topology now = edit.now();
+        return group -> now.hasDatabase(group.id(), databases)
+                || survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0);
     }
 
     /** The groups that an order names, by the region that they are at home in, or one by its name. */

@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
 /** {@code meridian admin export}. */
 @Command(
         name = "export",
-        description = "Writes a database, as it is at one index, to a file of RDB that Redis loads.",
+        description =
+                "Writes a database, as it is at one index of each of its groups, to a file of RDB that Redis loads.",
         mixinStandardHelpOptions = true,
         footer = {
             "",

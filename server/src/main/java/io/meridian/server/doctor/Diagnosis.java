@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.doctor;
 
+import io.meridian.proto.Change;
+import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaCheckup;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.Region;
@@ -52,11 +54,29 @@ final class Diagnosis {
         if (checkups.versions().size() > 1) {
             all.add(mixed(checkups));
         }
-        if (checkups.topology().record().getChange().getIsUnderWay()) {
-            all.add(changing(checkups.topology().record().getChange().getDescription()));
+        Optional<MoveRecord> move = checkups.topology().move();
+        move.ifPresent(one -> all.add(ofMove(checkups, one)));
+        Change change = checkups.topology().record().getChange();
+        if (change.getIsUnderWay()
+                && !move.map(MoveRecord::getDescription).equals(Optional.of(change.getDescription()))) {
+            all.add(changing(change.getDescription()));
         }
         all.sort(WORST_FIRST);
         return all;
+    }
+
+    private static Finding ofMove(Checkups checkups, MoveRecord move) {
+        return checkups.topology().groups().stream()
+                .filter(group -> List.of(move.getSource(), move.getTarget())
+                        .contains(group.id().toString()))
+                .filter(group -> !checkups.hasLeader(group))
+                .findFirst()
+                .map(group -> Finding.ofStuckMove("group " + group.id() + " has no leader"))
+                .orElseGet(() -> new Finding(
+                        Severity.NOTE,
+                        "moving",
+                        "under way: " + move.getDescription(),
+                        "Wait: the same command, given again, tells how far it is."));
     }
 
     private static Finding uneven(Region region) {

@@ -33,6 +33,16 @@ public record Finding(
         this(severity, check, "", "", problem, remedy, "");
     }
 
+    /** A move of keys that is held up, as its mover finds it, or the node that has asked all others. */
+    public static Finding ofStuckMove(String why) {
+        return new Finding(
+                Severity.WARNING,
+                "move-stuck",
+                "a move cannot go on: " + why,
+                "Mend what is named; the move then goes on by itself. 'meridian admin cancel-move' ends it, once both"
+                        + " of its groups have a leader.");
+    }
+
     public Finding onNode(String name) {
         return new Finding(severity, check, name, group, problem, remedy, key);
     }

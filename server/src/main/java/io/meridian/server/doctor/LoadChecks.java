@@ -3,6 +3,7 @@ package io.meridian.server.doctor;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.router.Census;
@@ -116,11 +117,12 @@ public final class LoadChecks {
             this.found = found;
         }
 
-        /** Ends early where the replica cannot be read, which is a finding of its own. */
+        /** Ends early where the group has given the database away, or cannot be read, which is a finding of its own. */
         void until(long deadlineNanos) {
+            Command.Query step = this::step;
             boolean goesOn = true;
             while (goesOn) {
-                Reply reply = replica.read(database.id(), number, this::step);
+                Reply reply = replica.read(database.id(), number, step.answering());
                 replica.letWritesPass();
                 goesOn = reply.equals(Reply.OK)
                         && cursor != 0

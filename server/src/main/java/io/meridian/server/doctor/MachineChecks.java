@@ -135,7 +135,7 @@ public final class MachineChecks {
     }
 
     public static List<Finding> memory(Store store, List<Database> databases) {
-        return memory(store.memoryRules(), store.memoryBytes(), store::memoryBytes, databases);
+        return memory(store.memoryRules(), store.memoryBytes(), store::memoryBytesInOneGroup, databases);
     }
 
     /** Memory that is full is no finding where keys give way. */

@@ -4,10 +4,13 @@ package io.meridian.server.migration;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.DatabaseCursor;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.rdb.RdbFile;
 import io.meridian.router.Credentials;
+import io.meridian.router.Layouts;
 import io.meridian.router.topology.Database;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
@@ -16,6 +19,7 @@ import io.meridian.server.admin.Table;
 import io.meridian.store.DatabaseWalk;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -59,15 +63,21 @@ public final class Exports implements AutoCloseable {
     private static final long ANSWER_MILLIS = 250;
     private static final long PAUSE_MILLIS = 2;
 
+    private static final Command.Query COUNT = view -> new Reply.Int(IntStream.range(0, GroupKeys.NUMBERS)
+            .mapToLong(number -> view.numbered(number).size())
+            .sum());
+
     private final Store store;
     private final Supplier<Credentials> credentials;
+    private final Layouts layouts;
 
     // The last one that was begun; guarded by the monitor.
     private @Nullable Run last;
 
-    public Exports(Store store, Supplier<Credentials> credentials) {
+    public Exports(Store store, Supplier<Credentials> credentials, Layouts layouts) {
         this.store = store;
         this.credentials = credentials;
+        this.layouts = layouts;
     }
 
     /** Adds both orders, and returns this, which is to be closed. */
@@ -107,16 +117,15 @@ public final class Exports implements AutoCloseable {
     private Outcome describe(Order.Request request) {
         if (request.isDryRun()) {
             Database database = database(request);
-            Reply keys = replicaOf(database)
-                    .read(
-                            database.id(),
-                            0,
-                            view -> new Reply.Int(IntStream.range(0, GroupKeys.NUMBERS)
-                                    .mapToLong(number -> view.numbered(number).size())
-                                    .sum()));
-            return keys instanceof Reply.Int(long count)
-                    ? Outcome.done("would export " + count + " keys of database " + database.name())
-                    : Outcome.refused(((Reply.Failure) keys).line());
+            long count = 0;
+            for (Replica replica : replicasOf(database, layouts.now(database.id()))) {
+                Reply keys = replica.read(database.id(), 0, COUNT.answering());
+                if (!(keys instanceof Reply.Int(long inGroup))) {
+                    return Outcome.refused(((Reply.Failure) keys).line());
+                }
+                count += inGroup;
+            }
+            return Outcome.done("would export " + count + " keys of database " + database.name());
         }
         return find(request.one("run")).map(Run::summary).orElseGet(Exports::unknown);
     }
@@ -151,7 +160,8 @@ public final class Exports implements AutoCloseable {
     /** Empty while another export is being written or fetched. */
     private synchronized Optional<Run> findOrBegin(String name, Database database) {
         if (last == null || (!last.name.equals(name) && last.isOver())) {
-            last = new Run(name, database, replicaOf(database));
+            Layout layout = layouts.now(database.id());
+            last = new Run(name, database, layout, replicasOf(database, layout));
             last.thread.start();
         }
         return find(name);
@@ -167,11 +177,14 @@ public final class Exports implements AutoCloseable {
                         + all.stream().map(Database::name).collect(Collectors.joining(", "))));
     }
 
-    private Replica replicaOf(Database database) {
-        return store.replica(database.placement().group().toString())
-                .filter(Replica::isServing)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "this node has no replica of database " + database.name() + " that serves: ask another"));
+    /** One for each group of the layout, in their order. */
+    private List<Replica> replicasOf(Database database, Layout layout) {
+        return layout.groups().stream()
+                .map(group -> store.replica(group)
+                        .filter(Replica::isServing)
+                        .orElseThrow(() -> new IllegalArgumentException("this node has no replica of database "
+                                + database.name() + " that serves: ask another")))
+                .toList();
     }
 
     @Override
@@ -187,7 +200,8 @@ public final class Exports implements AutoCloseable {
         final Thread thread = Thread.ofPlatform().daemon().name("export").unstarted(this::write);
 
         private final Database database;
-        private final Replica replica;
+        private final Layout layout;
+        private final List<Replica> replicas;
         private final BlockingQueue<Outcome> ahead = new ArrayBlockingQueue<>(PIECES_AHEAD);
         private volatile Outcome outcome = Outcome.underWay("the file is being written");
         private volatile long askedNanos = System.nanoTime();
@@ -197,10 +211,11 @@ public final class Exports implements AutoCloseable {
         private Outcome given = Outcome.underWay("");
         private long givenNumber = -1;
 
-        Run(String name, Database database, Replica replica) {
+        Run(String name, Database database, Layout layout, List<Replica> replicas) {
             this.name = name;
             this.database = database;
-            this.replica = replica;
+            this.layout = layout;
+            this.replicas = replicas;
         }
 
         /** Whether its thread has ended, and nobody is still about to fetch something of it. */
@@ -238,12 +253,7 @@ public final class Exports implements AutoCloseable {
 
         private void write() {
             try {
-                boolean isFresh = awaitFresh();
-                Bytes head;
-                try (DatabaseWalk walk = awaitWalk()) {
-                    head = write(walk, isFresh);
-                }
-                offer(Outcome.done(encoded(head)));
+                offer(Outcome.done(encoded(writeGroups())));
             } catch (IllegalStateException stop) {
                 fail(String.valueOf(stop.getMessage()));
             } catch (RuntimeException | Error failed) { // Whatever it is, the one who fetches must hear of it.
@@ -257,19 +267,31 @@ public final class Exports implements AutoCloseable {
             ahead.clear();
         }
 
-        private Bytes write(DatabaseWalk walk, boolean isFresh) {
-            DatabaseCursor cursor = walk.cursor();
-            RdbExport rdb = new RdbExport(cursor, PIECE_BYTES);
-            rdb.write(walk::take, piece -> {
-                walk.check();
-                offer(Outcome.underWay(encoded(piece)).at(rdb.keys(), cursor.keyCount()));
-            });
+        /** Writes one group after the other, and returns the file's head. */
+        private Bytes writeGroups() {
+            RdbExport rdb = new RdbExport(layout, PIECE_BYTES);
+            boolean isFresh = true;
+            List<Long> indexes = new ArrayList<>();
+            int libraries = 0;
+            for (Replica replica : replicas) {
+                isFresh &= awaitFresh(replica);
+                try (DatabaseWalk walk = awaitWalk(replica)) {
+                    DatabaseCursor cursor = walk.cursor();
+                    long total = rdb.keys() + cursor.keyCount();
+                    rdb.write(replica.group(), cursor, walk::take, piece -> {
+                        walk.check();
+                        offer(Outcome.underWay(encoded(piece)).at(rdb.keys(), total));
+                    });
+                    libraries = indexes.isEmpty() ? cursor.libraries().size() : libraries;
+                    indexes.add(cursor.index());
+                }
+            }
             Table file = new Table("database", "index", "keys", "libraries", "version");
             file.add(
                     database.name(),
-                    cursor.index(),
+                    layout.isSplit() ? indexes : indexes.getFirst(),
                     rdb.keys(),
-                    cursor.libraries().size(),
+                    libraries,
                     rdb.version());
             outcome = (isFresh
                             ? Outcome.done("")
@@ -282,7 +304,7 @@ public final class Exports implements AutoCloseable {
         }
 
         /** Whether the replica has come to show all that was acknowledged before this was called. */
-        private boolean awaitFresh() {
+        private static boolean awaitFresh(Replica replica) {
             long begunNanos = System.nanoTime();
             long waitedMillis = 0;
             while (replica.stalenessMillis() > waitedMillis) {
@@ -295,7 +317,7 @@ public final class Exports implements AutoCloseable {
             return true;
         }
 
-        private DatabaseWalk awaitWalk() {
+        private DatabaseWalk awaitWalk(Replica replica) {
             while (System.nanoTime() - askedNanos < TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
                 if (!replica.isServing()) {
                     throw new IllegalStateException("this node's replica does not serve");

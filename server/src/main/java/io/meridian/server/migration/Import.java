@@ -158,6 +158,7 @@ public final class Import {
         try (ImportTarget target = new ImportTarget(plan.nodes(), plan.patience(), why -> progress.tell(why, 0, 0))) {
             try {
                 target.connect();
+                target.checkOneGroup();
                 if (plan.existing() == Existing.REFUSE) {
                     target.checkEmpty();
                 }

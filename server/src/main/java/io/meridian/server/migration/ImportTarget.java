@@ -3,6 +3,7 @@ package io.meridian.server.migration;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.ImportCommands;
@@ -92,6 +93,22 @@ final class ImportTarget implements AutoCloseable {
         return lineBytesMax;
     }
 
+    /** Refuses a database in several groups, as far as the node tells; {@link #begin} knows for sure. */
+    void checkOneGroup() {
+        if (ask(RedisLink.words("INFO", "meridian")) instanceof Reply.Bulk(Bytes text)
+                && text.toString()
+                        .lines()
+                        .anyMatch(line -> line.startsWith("database_groups:") && line.contains(","))) {
+            throw split();
+        }
+    }
+
+    private static ImportException split() {
+        return ImportException.unavailable("the database is split over several groups, and an import needs one: bring"
+                + " the prefixes that 'admin databases' shows back to its main group by 'admin place-prefix', import,"
+                + " and place them again");
+    }
+
     /** Refuses a database that has something, as far as the node knows; {@link #begin} knows for sure. */
     void checkEmpty() {
         boolean hasKeys = text("INFO", "keyspace").toString().contains("keys=");
@@ -131,6 +148,9 @@ final class ImportTarget implements AutoCloseable {
                     case MERGE -> "MERGE";
                 };
         Reply reply = ask(RedisLink.words("MERIDIAN", "IMPORT-BEGIN", id, mode));
+        if (reply.equals(Errors.CROSS_REGION)) {
+            throw split();
+        }
         if (!reply.equals(Reply.OK)) {
             throw reply.equals(ImportCommands.NOT_EMPTY) ? notEmpty() : refused("the begin of the import", reply);
         }
@@ -250,7 +270,7 @@ final class ImportTarget implements AutoCloseable {
 
     private static boolean mayPass(Reply.Failure failure) {
         return switch (failure.kind()) {
-            case APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, MISCONF, BUSY -> true;
+            case APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, BUSY -> true;
             // What an entry may take is shared with other clients, and a cache makes room for the next try.
             case OTHER -> failure.code().equals("OOM");
             case WRONGTYPE, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND -> false;

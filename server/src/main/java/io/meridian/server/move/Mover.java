@@ -12,6 +12,7 @@ import io.meridian.router.Router;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.Topology;
 import io.meridian.server.catalog.Moves;
+import io.meridian.server.doctor.Finding;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.util.List;
@@ -40,8 +41,8 @@ public final class Mover implements AutoCloseable {
     // Guarded by the monitor.
     private @Nullable Thread thread;
     private boolean isClosed;
-    // The last trouble that was logged; for the thread.
-    private String logged = "";
+    // The last trouble that was logged; empty again once nothing is left to do.
+    private volatile String logged = "";
 
     private interface Work {
         void run() throws InterruptedException;
@@ -71,9 +72,7 @@ public final class Mover implements AutoCloseable {
         }
         for (Database database : databases) {
             Layout holding = layouts.now(database.id());
-            boolean isMoving = moves.underWay()
-                    .filter(other -> other.getDatabase() == database.id())
-                    .isPresent();
+            boolean isMoving = moves.isMoving(database.id());
             for (Replica replica : store.replicas()) {
                 Optional<Work> work =
                         isMoving || !replica.isLeader() ? Optional.empty() : leftOver(replica, database, holding);
@@ -83,6 +82,13 @@ public final class Mover implements AutoCloseable {
                 }
             }
         }
+        logged = "";
+    }
+
+    /** For the doctor: what has set back the work that is not done yet. */
+    public List<Finding> findings() {
+        String trouble = logged;
+        return trouble.isEmpty() ? List.of() : List.of(Finding.ofStuckMove(trouble));
     }
 
     private Optional<MoveRecord> ownMove() {

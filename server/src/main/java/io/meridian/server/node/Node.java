@@ -285,7 +285,7 @@ public final class Node implements AutoCloseable {
                 new Verifications(serving.store(), config.raft().verifyInterval(), meters);
         started("verifications", verifications);
         serving.replicas().listen(verifications);
-        new TopologyOrders(config, serving.catalog()).addTo(orders);
+        new TopologyOrders(config, serving.catalog(), serving.router().layouts()).addTo(orders);
         new MoveOrders(
                         config,
                         serving.catalog(),
@@ -294,7 +294,13 @@ public final class Node implements AutoCloseable {
                 .addTo(orders);
         orders.add("verify", Order.Right.OPERATE, verifications);
         started("backups", Backups.start(config, serving.store(), meters, orders, doctor));
-        started("exports", new Exports(serving.store(), serving.router()::credentials).addTo(orders));
+        started(
+                "exports",
+                new Exports(
+                                serving.store(),
+                                serving.router()::credentials,
+                                serving.router().layouts())
+                        .addTo(orders));
         doctor.check("verifications", verifications::findings);
         oversight.addChecks(serving, config.data(), certificates);
         // Last, and so closed first: others count on a node only while all of it runs.

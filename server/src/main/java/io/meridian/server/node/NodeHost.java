@@ -9,6 +9,7 @@ import io.meridian.engine.command.ProcessorTime;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.ClientFigures;
 import io.meridian.router.Counters;
 import io.meridian.router.Router;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 final class NodeHost implements Host {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private final Supplier<Router> router;
     private final NodeSettings settings;
     private final MemoryReport memory;
     private final PersistenceReport persistence;
@@ -42,6 +44,7 @@ final class NodeHost implements Host {
             Counters counters,
             Supplier<Router> router,
             Supplier<Topology> topology) {
+        this.router = router;
         Supplier<ClientFigures> figures = () -> router.get().sessions().figures();
         this.settings = new NodeSettings(
                 config, limits, counters.slowLog(), () -> router.get().sessions());
@@ -54,7 +57,13 @@ final class NodeHost implements Host {
         this.report = new NodeReport(
                 config,
                 new NodeReport.Sources(
-                        new ClientsReport(counters, figures, limits), memory, persistence, stats, commands, groups));
+                        new ClientsReport(counters, figures, limits),
+                        memory,
+                        persistence,
+                        stats,
+                        commands,
+                        groups,
+                        this::layoutOf));
         this.region = new RegionReport(config, store, topology);
     }
 
@@ -87,8 +96,12 @@ final class NodeHost implements Host {
     }
 
     @Override
-    public Shard shard(Session.Caller caller) {
-        return region.shard(caller);
+    public Shard shard(Session session) {
+        return region.shard(session.client().caller(), layoutOf(session).main());
+    }
+
+    private Layout layoutOf(Session session) {
+        return router.get().layouts().now(session.client().databaseId());
     }
 
     @Override

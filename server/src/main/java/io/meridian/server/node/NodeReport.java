@@ -3,6 +3,7 @@ package io.meridian.server.node;
 
 import io.meridian.engine.RedisVersion;
 import io.meridian.engine.command.Session;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.server.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +44,8 @@ final class NodeReport {
             PersistenceReport persistence,
             StatsReport stats,
             CommandsReport commands,
-            GroupsReport groups) {}
+            GroupsReport groups,
+            Function<Session, Layout> layouts) {}
 
     NodeReport(NodeConfig config, Sources from) {
         this.config = config;
@@ -63,7 +65,7 @@ final class NodeReport {
         // Clients that read 1 would do without commands that a cluster lacks; those in cluster mode do not ask.
         byDefault("Cluster", _ -> List.of("cluster_enabled:0"));
         byDefault("Keyspace", asking -> DatabaseReport.of(asking).lines());
-        byDefault("Meridian", _ -> meridian(from.groups()));
+        byDefault("Meridian", asking -> meridian(from, asking));
     }
 
     /** @param offset above 0 once there is some data: clients leave out replicas that say 0 */
@@ -122,12 +124,16 @@ final class NodeReport {
                 "io_threads_active:0");
     }
 
-    private List<String> meridian(GroupsReport groups) {
+    private List<String> meridian(Sources from, Session asking) {
         List<String> lines = new ArrayList<>();
         lines.add("cluster:" + config.cluster());
         lines.add("region:" + config.region());
         lines.add("node:" + config.node());
-        lines.addAll(groups.lines());
+        if (asking.login().isAuthenticated()) {
+            lines.add("database_groups:"
+                    + String.join(",", from.layouts().apply(asking).groups()));
+        }
+        lines.addAll(from.groups().lines());
         return lines;
     }
 }

@@ -33,6 +33,8 @@ public record Oversight(Audit audit, Optional<Tracer> tracer, Doctor doctor) {
         doctor.check("memory", () -> MachineChecks.memory(store, databases.get()));
         doctor.check("clients", () -> LoadChecks.commands(serving.router()));
         doctor.check("big keys", () -> LoadChecks.bigKeys(store, databases.get()));
+        doctor.check("moves", serving.mover()::findings);
+        doctor.check("where keys are", serving.whereabouts()::findings);
         certificates.ifPresent(own -> doctor.check(
                 "the certificate",
                 () -> MachineChecks.certificate(Instant.ofEpochMilli(own.endMillis()), Instant.now())));

@@ -44,15 +44,17 @@ final class RegionReport {
     /**
      * The region as a client is told that has connected in this way.
      *
-     * <p>The master is the node that leads the region's first group: other nodes send it that group's writes, and the
-     * whole region agrees on it. While nobody leads, it is the first node that is up.
+     * <p>The master is the node that leads the client's main group, where that is at home here, else the region's first
+     * group: other nodes send it that group's writes, and the whole region agrees on it. While nobody leads, it is the
+     * first node that is up.
      */
-    Shard shard(Session.Caller caller) {
+    Shard shard(Session.Caller caller, String mainGroup) {
         Topology now = topology.get();
         String leader = now.groups().stream()
                 .filter(group -> group.home().equals(config.region()))
-                .findFirst()
-                .flatMap(group -> store.replica(group.id().toString()))
+                .map(group -> group.id().toString())
+                .reduce((first, later) -> later.equals(mainGroup) ? later : first)
+                .flatMap(store::replica)
                 .flatMap(Replica::leader)
                 .orElse("");
         List<Shard.Node> nodes = new ArrayList<>();

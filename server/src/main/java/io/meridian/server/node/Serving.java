@@ -31,6 +31,7 @@ import io.meridian.server.catalog.CatalogService;
 import io.meridian.server.catalog.Entrance;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.move.Mover;
+import io.meridian.server.move.Whereabouts;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.SnapshotCadence;
 import io.meridian.store.Store;
@@ -364,6 +365,14 @@ public final class Serving implements AutoCloseable {
         return catalog;
     }
 
+    Mover mover() {
+        return mover;
+    }
+
+    Whereabouts whereabouts() {
+        return new Whereabouts(config.catalog().databases(), store, router.layouts(), catalog.moves());
+    }
+
     NodeReplicas replicas() {
         return replicas;
     }
@@ -472,12 +481,13 @@ public final class Serving implements AutoCloseable {
                         .isPresent();
                 health.aliveWhile(
                         "group " + replica.group(), () -> replica.status().problem());
+                ReplicaReadiness readiness = new ReplicaReadiness(
+                        isHome && !isLate,
+                        replica::status,
+                        () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos);
                 health.readyWhile(
                         "group " + replica.group(),
-                        new ReplicaReadiness(
-                                isHome && !isLate,
-                                replica::status,
-                                () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos));
+                        () -> readiness.problem().or(() -> whereabouts().unfollowed(replica)));
             }
 
             @Override

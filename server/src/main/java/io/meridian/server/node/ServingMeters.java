@@ -42,12 +42,14 @@ final class ServingMeters {
     private static final List<String> ERROR_CODES = List.of(
             "BUSY",
             "CLUSTERDOWN",
+            "CROSSREGION",
             "ERR",
             "LOADING",
             "MISCONF",
             "NOAUTH",
             "NOPERM",
             "OOM",
+            "TRYAGAIN",
             "UNKNOWN",
             "WRONGPASS",
             "WRONGTYPE");
@@ -227,6 +229,11 @@ final class ServingMeters {
                 "What the keys and values of a database take here.",
                 labels,
                 () -> serving.store().memoryBytes(id));
+        meters.gauge(
+                "meridian.database.moving",
+                "1 while keys of a database move to another group.",
+                labels,
+                () -> serving.catalog().moves().isMoving(id) ? 1 : 0);
         meters.gauge(
                 "meridian.database.connections",
                 "Clients of a database that are connected here.",

@@ -30,6 +30,16 @@ final class DiagnosisTest {
     }
 
     @Test
+    void aMoveIsWrongOnlyWhileOneOfItsGroupsHasNoLeader() {
+        assertThat(wrong(cluster.moving())).isEmpty();
+
+        cluster.silent("eu-1")
+                .all(checkup -> checkup.getReplicasBuilder(1).setLeader("").setStalenessMillis(60_000));
+
+        assertThat(wrong(cluster)).anyMatch(found -> found.startsWith("warning move-stuck"));
+    }
+
+    @Test
     void aSilentVoterLeavesNoneToSpare() {
         assertThat(wrong(cluster.silent("us-3")))
                 .containsExactly("warning no-spare-voter us/0", "warning node-silent us-3");

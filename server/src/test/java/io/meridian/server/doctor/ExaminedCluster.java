@@ -81,6 +81,15 @@ final class ExaminedCluster {
         return this;
     }
 
+    /** Begins to move a database from us/0 to eu/0. */
+    ExaminedCluster moving() {
+        TopologyRecord.Builder record = topology.record().toBuilder();
+        record.getChangeBuilder().setIsUnderWay(true).setDescription("move");
+        record.getMoveBuilder().setSource("us/0").setTarget("eu/0").setDescription("move");
+        topology = new Topology(record.build());
+        return this;
+    }
+
     Checkups checkups() {
         Map<String, Checkup> built = new TreeMap<>();
         told.forEach((node, checkup) -> built.put(node, checkup.build()));

@@ -52,6 +52,10 @@ final class GroupsIT {
                                             .count()
                                     == 1));
             cluster.awaitServing();
+            Await.until(
+                    "clients in cluster mode are sent to the leader of their database's group",
+                    () -> inSecondGroup(cluster, "us-1", "CLUSTER NODES")
+                            .matches("(?s)\\S+ \\S+:" + leaderPort(cluster, "us/1") + "@.*"));
             assertThat(operator.carryOut("us-2", "balance?dry-run")).containsPattern("us-4 .* us/\\d.+us/\\d");
             assertThat(votes(cluster)).containsExactly(3, 3, 3, 0);
 
@@ -86,6 +90,16 @@ final class GroupsIT {
         try (Client client = Client.open(node, cluster.resp(node), 3, "default", LocalCluster.token("in-1"))) {
             return client.run(line);
         }
+    }
+
+    /** The RESP port of the node that leads a group; 0 while none does. */
+    private static int leaderPort(LocalCluster cluster, String group) {
+        return cluster.node("us-1")
+                .store()
+                .replica(group)
+                .flatMap(Replica::leader)
+                .map(node -> cluster.resp(node).getPort())
+                .orElse(0);
     }
 
     private static List<Integer> votes(LocalCluster cluster) {

@@ -289,7 +289,10 @@ final class MigrationIT {
         AtomicReference<Credentials> credentials =
                 new AtomicReference<>(new Credentials(new Catalog(databases, Optional.empty()), AllCommands.TABLE));
         Orders orders = new Orders(new Operators(Optional.empty(), List.of()));
-        try (Exports _ = new Exports(cluster.node("us-1").store(), () -> Objects.requireNonNull(credentials.get()))
+        try (Exports _ = new Exports(
+                                cluster.node("us-1").store(),
+                                () -> Objects.requireNonNull(credentials.get()),
+                                cluster.node("us-1").router().layouts())
                         .addTo(orders);
                 AdminServer node = AdminServer.start(new HostPort("127.0.0.1", 0), new Health(), () -> "", orders)) {
             String url = "http://" + node.address();

@@ -70,7 +70,7 @@ public final class ClusterCommands {
     private static Exchange told(Function<Shard, Reply> answer) {
         return session -> onlyProbes(session.client())
                 ? DISABLED
-                : answer.apply(session.host().shard(session.client().caller()));
+                : answer.apply(session.host().shard(session));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.command.ExpiryOption;
 import io.meridian.engine.keyspace.FunctionLibraries.Library;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.rdb.RdbFile;
 import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.value.Value;
@@ -25,7 +26,7 @@ public final class RdbExport {
     /** The version that has functions: Redis 7.0. */
     private static final int VERSION_WITH_LIBRARIES = 10;
 
-    private final DatabaseCursor cursor;
+    private final Layout layout;
     private final ByteWriter out;
     private final RdbWriter rdb;
 
@@ -34,21 +35,44 @@ public final class RdbExport {
     private int selected = -1;
     private long keys;
 
-    /** @param pieceBytes how many bytes are handed on at a time, at most */
-    public RdbExport(DatabaseCursor cursor, int pieceBytes) {
-        this.cursor = cursor;
+    /**
+     * @param layout each of its groups is to be written, in their order
+     * @param pieceBytes how many bytes are handed on at a time, at most
+     */
+    public RdbExport(Layout layout, int pieceBytes) {
+        this.layout = layout;
         this.out = ByteWriter.inPieces(pieceBytes, this::give);
         this.rdb = new RdbWriter(out);
     }
 
     /**
-     * Writes all.
+     * Writes the keys that the layout gives to one group; throws IllegalStateException where that does not serve them.
      *
      * @param take has the cursor take the next keys, under the lock that this needs
      * @param to takes the bytes, in an array that is used again
      */
-    public void write(BooleanSupplier take, Consumer<Bytes> to) {
+    public void write(String group, DatabaseCursor cursor, BooleanSupplier take, Consumer<Bytes> to) {
+        if (!cursor.hasAllOf(layout, group)) {
+            throw new IllegalStateException("keys are moving from or to group " + group + ": export again afterwards");
+        }
         pieces = to;
+        if (group.equals(layout.main())) {
+            writeBeginning(cursor);
+        }
+        while (take.getAsBoolean()) {
+            cursor.visitTaken((number, key, value, expiryMillis) -> {
+                if (layout.groupOf(key).equals(group)) {
+                    write(number, key, value, expiryMillis, cursor.times());
+                }
+            });
+        }
+        if (group.equals(layout.groups().getLast())) {
+            out.u8(RdbFile.END);
+            give(out);
+        }
+    }
+
+    private void writeBeginning(DatabaseCursor cursor) {
         out.u8(RdbFile.NOTE);
         rdb.string(Bytes.of("ctime"));
         rdb.string(Numbers.format((cursor.times().nowMillis() - cursor.times().aheadMillis()) / 1_000));
@@ -57,14 +81,9 @@ public final class RdbExport {
             out.u8(RdbFile.LIBRARY);
             rdb.string(library.code());
         }
-        while (take.getAsBoolean()) {
-            cursor.visitTaken(this::write);
-        }
-        out.u8(RdbFile.END);
-        give(out);
     }
 
-    private void write(int number, Bytes key, Value value, long expiryMillis) {
+    private void write(int number, Bytes key, Value value, long expiryMillis, KeyspaceView times) {
         if (number != selected) {
             selected = number;
             out.u8(RdbFile.SELECT);
@@ -72,10 +91,10 @@ public final class RdbExport {
         }
         if (expiryMillis != KeyspaceView.NEVER) {
             out.u8(RdbFile.END_MILLIS);
-            rdb.millis(ExpiryOption.dateMillis(expiryMillis, cursor.times()));
+            rdb.millis(ExpiryOption.dateMillis(expiryMillis, times));
         }
         rdb.nextKey(key);
-        version = Math.max(version, RdbValues.write(rdb, value, cursor.times()));
+        version = Math.max(version, RdbValues.write(rdb, value, times));
         keys++;
     }
 

@@ -10,6 +10,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.family.dump.RdbImport.Contents;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.rdb.Crc64;
 import io.meridian.engine.rdb.Payload;
 import io.meridian.engine.rdb.RdbFile;
@@ -85,8 +86,10 @@ class RdbFilesTest {
     private static byte[] export(RedisCli from, Runnable meanwhile) {
         DatabaseCursor cursor = from.state().beginWalk(0);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        RdbExport export = new RdbExport(cursor, 100);
+        RdbExport export = new RdbExport(Layout.first("us/0"), 100);
         export.write(
+                "us/0",
+                cursor,
                 () -> {
                     meanwhile.run();
                     return cursor.take();
