@@ -55,7 +55,9 @@ public final class Moves {
         return underWay().filter(move -> move.getDatabase() == database).isPresent();
     }
 
-    /** Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most. */
+    /**
+     * Asks all nodes for a newer topology, and gives the names of the others that answer; blocks some seconds at most.
+     */
     public Set<String> askAround() {
         return keeper.survey(false).reports().keySet().stream()
                 .filter(node -> !node.equals(self))
