@@ -18,18 +18,27 @@ public final class LastRead {
     private String region = "";
     private String node = "";
     private @Nullable Consistency level;
+    private String group = "";
     private long index;
     private long stalenessMillis = UNKNOWN;
 
     LastRead() {}
 
-    void served(Reply reply, String byRegion, String byNode, Consistency by, long atIndex, long staleMillis) {
+    void served(
+            Reply reply,
+            String byRegion,
+            String byNode,
+            Consistency by,
+            GroupRoute from,
+            long atIndex,
+            long staleMillis) {
         if (reply instanceof Reply.Failure) {
             return;
         }
         region = byRegion;
         node = byNode;
         level = by;
+        group = from.name();
         index = atIndex;
         stalenessMillis = staleMillis;
     }
@@ -39,6 +48,7 @@ public final class LastRead {
         region = "";
         node = "";
         level = null;
+        group = "";
         index = 0;
         stalenessMillis = UNKNOWN;
     }
@@ -70,10 +80,17 @@ public final class LastRead {
     /** The reply to MERIDIAN LAST; an unknown staleness is -1. */
     Reply told() {
         return new Reply.Pairs(List.of(
-                Reply.Bulk.of("region"), Reply.Bulk.of(region),
-                Reply.Bulk.of("node"), Reply.Bulk.of(node),
-                Reply.Bulk.of("level"), Reply.Bulk.of(level()),
-                Reply.Bulk.of("index"), new Reply.Int(index),
-                Reply.Bulk.of("staleness-ms"), new Reply.Int(stalenessMillis == UNKNOWN ? -1 : stalenessMillis)));
+                Reply.Bulk.of("region"),
+                Reply.Bulk.of(region),
+                Reply.Bulk.of("node"),
+                Reply.Bulk.of(node),
+                Reply.Bulk.of("level"),
+                Reply.Bulk.of(level()),
+                Reply.Bulk.of("index"),
+                new Reply.Int(index),
+                Reply.Bulk.of("staleness-ms"),
+                new Reply.Int(stalenessMillis == UNKNOWN ? -1 : stalenessMillis),
+                Reply.Bulk.of("group"),
+                Reply.Bulk.of(group)));
     }
 }

@@ -284,6 +284,7 @@ final class Reads {
                             answer.region(),
                             answer.node(),
                             wanted.level(),
+                            wanted.route(),
                             shown.index(),
                             shown.stalenessMillis());
         }
@@ -343,7 +344,14 @@ final class Reads {
             return null;
         }
         promises.lastRead()
-                .served(reply, router.region(), router.self(), promises.level(), saw(from), asking.stalenessMillis());
+                .served(
+                        reply,
+                        router.region(),
+                        router.self(),
+                        promises.level(),
+                        from,
+                        saw(from),
+                        asking.stalenessMillis());
         return reply;
     }
 

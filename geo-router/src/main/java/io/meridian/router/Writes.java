@@ -212,6 +212,7 @@ final class Writes implements Sender {
                         router.regionOf(node, with),
                         node,
                         promises.level(),
+                        with,
                         index,
                         inEntry ? 0 : LastRead.UNKNOWN);
     }

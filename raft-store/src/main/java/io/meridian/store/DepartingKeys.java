@@ -34,6 +34,11 @@ public final class DepartingKeys {
         return state.read(group -> group.memoryBytes(database));
     }
 
+    /** How many keys the database has in this group, served or not. */
+    public long size(int database) {
+        return state.read(group -> group.size(database));
+    }
+
     /** How many bytes more this node may take for keys and values; negative for none. */
     public long roomBytes() {
         return room.left();

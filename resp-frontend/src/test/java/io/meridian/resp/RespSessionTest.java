@@ -102,7 +102,7 @@ class RespSessionTest {
             assertThat(client.readUntil("able\r\n")).isEqualTo("$12\r\nlinearizable\r\n");
             // The read rode with the write: it was shown the state at its own place in the log.
             assertThat(client.readUntil("$5\r\nindex\r\n"))
-                    .startsWith("*10\r\n$6\r\nregion\r\n$2\r\nus\r\n$4\r\nnode\r\n$4\r\nus-1\r\n")
+                    .startsWith("*12\r\n$6\r\nregion\r\n$2\r\nus\r\n$4\r\nnode\r\n$4\r\nus-1\r\n")
                     .contains("$12\r\nlinearizable\r\n");
             assertThat(client.readUntil("ms\r\n")).isEqualTo(":1\r\n$12\r\nstaleness-ms\r\n");
             assertThat(client.readLine()).isEqualTo(":0");
@@ -205,7 +205,7 @@ class RespSessionTest {
             client.send("MERIDIAN LAST\r\n");
 
             assertThat(client.readUntil("$5\r\nlevel\r\n"))
-                    .isEqualTo("*10\r\n$6\r\nregion\r\n$2\r\nus\r\n$4\r\nnode\r\n$4\r\nus-1\r\n$5\r\nlevel\r\n");
+                    .isEqualTo("*12\r\n$6\r\nregion\r\n$2\r\nus\r\n$4\r\nnode\r\n$4\r\nus-1\r\n$5\r\nlevel\r\n");
             assertThat(client.readUntil(":0\r\n"))
                     .isEqualTo("$7\r\nsession\r\n$5\r\nindex\r\n:1\r\n$12\r\nstaleness-ms\r\n:0\r\n");
         }

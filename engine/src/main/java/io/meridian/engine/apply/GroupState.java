@@ -107,6 +107,11 @@ public final class GroupState {
         return keys.beside().residences().all();
     }
 
+    /** See {@link GroupKeys#size(int)}. */
+    public long size(int database) {
+        return keys.size(database);
+    }
+
     /** See {@link GroupKeys#beginDeparture}; under the shared lock. */
     public Departure beginDeparture(int database, Layout from, Layout to, String target) {
         return keys.beginDeparture(database, from, to, target);

@@ -370,6 +370,15 @@ public final class GroupKeys {
         return partial == null || partial.serves(key);
     }
 
+    /** How many keys a database has here, also those that have ended, or that the group does not serve. */
+    public long size(int database) {
+        long size = 0;
+        for (int number = 0; number < NUMBERS; number++) {
+            size += at(database, number).table.size();
+        }
+        return size;
+    }
+
     /** How many keys there are, ended ones included. */
     public long size() {
         long size = 0;

@@ -4,6 +4,7 @@ package io.meridian.server.catalog;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.router.Layouts;
@@ -17,11 +18,14 @@ import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.admin.Table;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The orders that show where databases are, and move them or some of their keys; docs/moves.md has their parameters.
@@ -47,7 +51,7 @@ public final class MoveOrders {
     }
 
     public void addTo(Orders orders) {
-        orders.add("databases", Order.Right.READ, _ -> show());
+        orders.add("databases", Order.Right.READ, request -> request.has("replicas") ? showReplicas() : show());
         orders.add("move-database", Order.Right.ADMIN, request -> move(request, ""));
         orders.add("place-prefix", Order.Right.ADMIN, this::place);
         orders.add("cancel-move", Order.Right.ADMIN, this::cancel);
@@ -59,6 +63,43 @@ public final class MoveOrders {
                         .map(move -> "under way: " + move.getDescription())
                         .orElse(""))
                 .with(table(now, config.catalog().databases()));
+    }
+
+    /** What this node's replicas have of each database, by their own state: keys on their way in or out count too. */
+    private Outcome showReplicas() {
+        Table table = new Table("database", "group", "generation", "stage", "keys", "serves");
+        List<Replica> replicas = store.replicas().stream()
+                .sorted(Comparator.comparing(Replica::group))
+                .toList();
+        for (Database database : config.catalog().databases()) {
+            Layout first = Layout.first(database.placement().group().toString());
+            for (Replica replica : replicas) {
+                String group = replica.group();
+                Residence known = replica.residences().get(database.id());
+                long keys = replica.departing().size(database.id());
+                if (known != null || keys > 0 || first.has(group)) {
+                    table.add(
+                            database.name(),
+                            group,
+                            known == null ? 0 : known.layout().generation(),
+                            (known == null ? Residence.Stage.SETTLED : known.stage())
+                                    .name()
+                                    .toLowerCase(Locale.ROOT),
+                            keys,
+                            patternsOf(group, known == null ? first : known.next()));
+                }
+            }
+        }
+        return Outcome.done("").with(table);
+    }
+
+    /** A group's prefixes, each with a star behind it; a star alone stands for the keys without a placed prefix. */
+    private static List<String> patternsOf(String group, Layout layout) {
+        return Stream.concat(Stream.of(Bytes.EMPTY), layout.prefixes().stream().map(Layout.Prefix::start))
+                .filter(start -> layout.groupOf(start).equals(group))
+                .map(start -> start + "*")
+                .sorted()
+                .toList();
     }
 
     private Table table(Topology now, List<Database> databases) {

@@ -48,7 +48,17 @@ final class MoveCommands {
             name = "databases",
             description = "Lists the databases and their placed prefixes, each with its group and home.",
             mixinStandardHelpOptions = true)
-    static final class Show extends OrderCommand {}
+    static final class Show extends OrderCommand {
+        @Option(
+                names = "--replicas",
+                description = "Instead, how many keys the node's replicas have, and which they serve.")
+        private boolean ofReplicas;
+
+        @Override
+        List<Parameter> parameters() {
+            return ofReplicas ? List.of(new Parameter("replicas", "")) : List.of();
+        }
+    }
 
     @Command(
             name = "move-database",

@@ -116,6 +116,7 @@ final class MoveIT {
             String length = placed.end();
             assertThat(client.run("LLEN eu:list")).isEqualTo(length);
             assertThat(client.field("MERIDIAN LAST", "node")).isEqualTo("eu-1");
+            assertThat(client.field("MERIDIAN LAST", "group")).isEqualTo("eu/0");
             assertThat(apart.get()).startsWith("-CROSSREGION");
             assertThat(client.pipeline(List.of(
                             "SET eu:a 1", "SET us:a 2", "INCR eu:a", "MGET us:a none eu:a", "EXISTS eu:a us:a eu:a")))
@@ -150,6 +151,8 @@ final class MoveIT {
             assertThat(scanned).hasSize(3_000);
             Await.until("the old keys are gone", () -> client.number("DBSIZE") == 3_000);
             assertThat(client.run("INFO keyspace")).contains("keys=3000");
+            assertThat(operator.carryOut("eu-1", "databases?replicas"))
+                    .containsPattern("default +eu/0 +2 +settled +1500 +eu:\\*.+key:eu:\\*");
 
             operator.carryOut("us-1", PLACE + "key:eu:&to=us&run=3");
             assertThat(client.pipeline(

@@ -150,7 +150,7 @@ public final class MeridianCommands {
                 "SYNC <token> [<timeout-ms>]",
                 "    Take over a token, and wait until this node shows what it covers.",
                 "LAST",
-                "    What the last read was given: region, node, level, index and staleness.",
+                "    What the last read was given: region, node, level, index, staleness and group.",
                 "DIGEST",
                 "    Each group of this node with its applied index and the digest of its keyspace there.",
                 "IMPORT-BEGIN <id> EMPTY|FLUSH|MERGE",
