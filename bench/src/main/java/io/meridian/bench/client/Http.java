@@ -2,14 +2,39 @@
 package io.meridian.bench.client;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 
-/** Asks an HTTP port of this machine whether all is well. */
+/** Asks an HTTP port of this machine whether all is well, or gives an order there. */
 public final class Http {
     private static final int TIMEOUT_MILLIS = 2000;
 
+    private static final int ORDER_TIMEOUT_MILLIS = 30_000;
+
+    /** A node's answer to an order: 200 for one that is done, 202 while it is under way. */
+    public record Answer(int status, String text) {}
+
     private Http() {}
+
+    /** Gives an order once, at the admin port of a node that asks for no secret. */
+    public static Answer give(int port, String order) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create("http://" + Target.HOST + ":" + port + "/" + order)
+                        .toURL()
+                        .openConnection();
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(ORDER_TIMEOUT_MILLIS);
+        connection.setRequestMethod("POST");
+        connection.setRequestProperty("Authorization", "Bearer none");
+        int status = connection.getResponseCode();
+        try (InputStream body = status < HttpURLConnection.HTTP_BAD_REQUEST
+                ? connection.getInputStream()
+                : connection.getErrorStream()) {
+            return new Answer(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
 
     /** Whether a GET of the path is answered with status 200; also false when nobody listens. */
     public static boolean isOk(int port, String path) {

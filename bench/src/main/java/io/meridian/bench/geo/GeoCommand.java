@@ -49,6 +49,11 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(names = "--kills", defaultValue = "7", description = "How often the leader is killed. Default: 7.")
     private int kills;
 
+    @Option(
+            names = "--move",
+            description = "Measures a move of the database and a placed prefix instead, in about two minutes.")
+    private boolean isMove;
+
     @Mixin
     private MeasuringOptions measuring;
 
@@ -82,17 +87,11 @@ public final class GeoCommand implements Callable<Integer> {
         try (Cables cables = new Cables();
                 MeridianRegion cluster =
                         MeridianRegion.startAmong(Cables.FAR, cables, launcher, folder, HEAP + measuring.javaOpts())) {
-            GeoTrials trials = new GeoTrials(cluster, cables, Duration.ofSeconds(seconds));
-            trials.warmUp();
-            print(Goal.HEADING);
-            // First, because it also warms up the way of entries.
-            for (Values values : Values.values()) {
-                measure(() -> trials.bytes(values));
+            if (isMove) {
+                measureMove(cluster);
+            } else {
+                measureDistance(cluster, cables);
             }
-            measure(trials::staleness);
-            measure(trials::writes);
-            measure(trials::reads);
-            measure(() -> trials.failovers(kills));
         }
         // Not after a failure: the nodes' logs are there.
         Folders.delete(folder);
@@ -102,12 +101,40 @@ public final class GeoCommand implements Callable<Integer> {
         return isMissed ? 1 : 0;
     }
 
+    private void measureDistance(MeridianRegion cluster, Cables cables) throws IOException, InterruptedException {
+        GeoTrials trials = new GeoTrials(cluster, cables, Duration.ofSeconds(seconds));
+        trials.warmUp();
+        print(Goal.HEADING);
+        // First, because it also warms up the way of entries.
+        for (Values values : Values.values()) {
+            measure(() -> trials.bytes(values));
+        }
+        measure(trials::staleness);
+        measure(trials::writes);
+        measure(trials::reads);
+        measure(() -> trials.failovers(kills));
+    }
+
+    private void measureMove(MeridianRegion cluster) throws IOException, InterruptedException {
+        MoveTrials trials = new MoveTrials(cluster, Duration.ofSeconds(seconds), this::print);
+        trials.warmUp();
+        print(Goal.HEADING);
+        measure(trials::move);
+        measure(trials::place);
+    }
+
     private void introduce() {
         print(Machine.description());
         print("Nine processes. Round trips: home to second 80 ms, home to third 180 ms, second to third 120 ms.");
-        print("Bytes: all that TCP carries between home and a region, both ways, for each byte of keys (16 B) and");
-        print("values that one client writes, " + GeoTrials.BATCH + " at a time. Random values do not compress.");
-        print("Times: one command at a time on 100 B, beside a write every " + SteadyWrites.PAUSE_MILLIS + " ms.");
+        if (isMove) {
+            print(MoveTrials.KEYS
+                    + " keys of 100 B move from home to second, while a client at each node writes with pauses");
+            print("of " + SteadyWrites.PAUSE_MILLIS + " ms. Then a prefix is placed in third.");
+        } else {
+            print("Bytes: all that TCP carries between home and a region, both ways, for each byte of keys (16 B) and");
+            print("values that one client writes, " + GeoTrials.BATCH + " at a time. Random values do not compress.");
+            print("Times: one command at a time on 100 B, beside a write every " + SteadyWrites.PAUSE_MILLIS + " ms.");
+        }
         print("Starting and warming up ...");
     }
 

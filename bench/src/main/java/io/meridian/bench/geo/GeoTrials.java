@@ -271,7 +271,7 @@ final class GeoTrials {
 
     // All formats are literals.
     @SuppressWarnings("AnnotateFormatMethod")
-    private static String text(String format, Object... values) {
+    static String text(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }
 }

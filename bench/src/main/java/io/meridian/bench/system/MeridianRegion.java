@@ -77,6 +77,10 @@ public final class MeridianRegion implements AutoCloseable {
             return new Target(resp, "default", token(group));
         }
 
+        public int adminPort() {
+            return admin;
+        }
+
         public int restPort() {
             return rest;
         }

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.geo;
+
+import static io.meridian.bench.geo.GeoTrials.text;
+import static io.meridian.bench.system.MeridianRegion.HOME;
+
+import io.meridian.bench.client.Http;
+import io.meridian.bench.client.RespClient;
+import io.meridian.bench.geo.TimedWrites.Tally;
+import io.meridian.bench.load.Words;
+import io.meridian.bench.system.MeridianRegion;
+import io.meridian.bench.system.MeridianRegion.Node;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.HdrHistogram.Histogram;
+
+/** The measurements of a database that moves from home to the second region, and of a prefix that goes on to the third. */
+final class MoveTrials {
+    static final int KEYS = 100_000;
+
+    private static final double WAIT_MILLIS_MAX = 1_000;
+
+    /** A write to a placed prefix is to cost what one at home does; this leaves room for chance. */
+    private static final double PLACED_TIMES_MAX = 1.2;
+
+    private static final String NEW_HOME = Cables.FAR.getFirst();
+    private static final String FAR = Cables.FAR.getLast();
+    private static final List<String> REGIONS = List.of(HOME, NEW_HOME, FAR);
+    private static final String PREFIX = "far:";
+    private static final Pattern ARRIVED = Pattern.compile(NEW_HOME + "/0 +\\d+ +\\w+ +(\\d+)");
+    private static final String VALUE = Words.value(100);
+    private static final int KEYS_A_COMMAND = 1_000;
+    private static final int WARMING_WRITES = 200;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
+    private static final long ORDER_MILLIS = 250;
+    private static final long LOOK_MILLIS = 25;
+
+    private final MeridianRegion cluster;
+    private final Duration time;
+    private final Consumer<String> print;
+
+    /**
+     * @param time about how long writes are timed before a prefix is placed, and after
+     * @param print takes the figures that have no goal
+     */
+    MoveTrials(MeridianRegion cluster, Duration time, Consumer<String> print) {
+        this.cluster = cluster;
+        this.time = time;
+        this.print = print;
+    }
+
+    /** Writes the keys, and has every node take some writes. */
+    void warmUp() throws IOException, InterruptedException {
+        try (RespClient leader = open(cluster.leader())) {
+            for (int first = 0; first < KEYS; first += KEYS_A_COMMAND) {
+                List<String> words = new ArrayList<>(List.of("MSET"));
+                for (int key = first; key < first + KEYS_A_COMMAND; key++) {
+                    words.addAll(List.of(Words.key(key), VALUE));
+                }
+                leader.call(words.toArray(String[]::new));
+            }
+        }
+        for (Node node : nodesOf(REGIONS)) {
+            try (RespClient client = open(node)) {
+                client.callAll(WARMING_WRITES, key -> List.of("SET", Words.key(key), VALUE));
+            }
+        }
+        cluster.awaitAll();
+    }
+
+    /** Moves the database while a client at each node writes. */
+    List<Goal> move() throws IOException, InterruptedException {
+        List<Node> nodes = nodesOf(REGIONS);
+        List<TimedWrites> writers = new ArrayList<>();
+        long before = size();
+        try {
+            for (Node node : nodes) {
+                writers.add(new TimedWrites(open(node), KEYS, VALUE, new SplittableRandom(writers.size())));
+            }
+            timeCopy();
+            List<Goal> goals = new ArrayList<>();
+            Tally all = Tally.NONE;
+            for (String region : REGIONS) {
+                Tally tally = Tally.NONE;
+                for (Node node : cluster.nodesOf(region)) {
+                    tally = tally.plus(writers.get(nodes.indexOf(node)).end());
+                }
+                goals.add(new Goal(
+                        "longest wait of a write in " + region,
+                        tally.longestNanos() / 1e6,
+                        WAIT_MILLIS_MAX,
+                        "ms",
+                        tally.writes() + " writes"));
+                all = all.plus(tally);
+            }
+            goals.add(new Goal("errors", all.errors(), 0, "", all.error()));
+            goals.add(new Goal("keys more or fewer", Math.abs(size() - before), 0, "", "of " + before));
+            return goals;
+        } finally {
+            for (TimedWrites writer : writers) {
+                writer.close();
+            }
+        }
+    }
+
+    /** Orders the move, and watches the keys arrive at a node of the new home. */
+    private void timeCopy() throws IOException, InterruptedException {
+        Node witness = cluster.nodesOf(NEW_HOME).getFirst();
+        long ordered = System.nanoTime();
+        FutureTask<Long> order = new FutureTask<>(() -> {
+            carryOut("move-database?name=default&run=1&to=" + NEW_HOME);
+            return System.nanoTime() - ordered;
+        });
+        Thread.ofPlatform().daemon().name("order").start(order);
+        long begun = ordered;
+        while (!order.isDone()) {
+            Matcher row = ARRIVED.matcher(
+                    Http.give(witness.adminPort(), "databases?replicas").text());
+            long keys = row.find() ? Long.parseLong(row.group(1)) : 0;
+            if (keys >= KEYS) {
+                break;
+            }
+            if (keys == 0) {
+                begun = System.nanoTime();
+            }
+            Thread.sleep(LOOK_MILLIS); // between two looks: a node tells nobody how far it is
+        }
+        double seconds = (System.nanoTime() - begun) / 1e9;
+        try {
+            print.accept(text(
+                    "%-44s %9.0f     in %.2f s; the whole order took %.1f s",
+                    "keys a second of the copy", KEYS / seconds, seconds, order.get() / 1e9));
+        } catch (ExecutionException failed) {
+            throw new IOException("the database has not moved", failed.getCause());
+        }
+    }
+
+    /** Times writes in the third region before and after their prefix is placed there; behind {@link #move}. */
+    List<Goal> place() throws IOException, InterruptedException {
+        Medians before = timeWrites();
+        carryOut("place-prefix?name=default&run=2&prefix=" + PREFIX + "&to=" + FAR);
+        Medians after = timeWrites();
+        print.accept(text(
+                "%-44s %9.3f ms  beside %.2f ms in %s, %d ms away",
+                "write in " + FAR + " before, p50",
+                before.farMillis(),
+                before.homeMillis(),
+                NEW_HOME,
+                Cables.roundTripMillis(NEW_HOME, FAR)));
+        return List.of(new Goal(
+                "write in " + FAR + " to its own prefix, p50",
+                after.farMillis(),
+                PLACED_TIMES_MAX * after.homeMillis(),
+                "ms",
+                text("%.1f x %.2f ms in %s", PLACED_TIMES_MAX, after.homeMillis(), NEW_HOME)));
+    }
+
+    private record Medians(double homeMillis, double farMillis) {}
+
+    /** All nodes of both regions take turns, so that what disturbs the machine disturbs all alike. */
+    private Medians timeWrites() throws IOException {
+        record Place(RespClient client, String prefix, Histogram nanos) {}
+        Histogram home = new Histogram(3);
+        Histogram far = new Histogram(3);
+        List<Place> places = new ArrayList<>();
+        try {
+            for (Node node : nodesOf(List.of(NEW_HOME, FAR))) {
+                boolean isFar = cluster.nodesOf(FAR).contains(node);
+                places.add(new Place(open(node), isFar ? PREFIX : "", isFar ? far : home));
+            }
+            long end = System.nanoTime() + time.toNanos();
+            for (int key = 0; System.nanoTime() - end < 0; key++) {
+                for (Place place : places) {
+                    long started = System.nanoTime();
+                    place.client().call("SET", place.prefix() + Words.key(key), VALUE);
+                    place.nanos().recordValue(System.nanoTime() - started);
+                }
+            }
+        } finally {
+            for (Place place : places) {
+                place.client().close();
+            }
+        }
+        return new Medians(home.getValueAtPercentile(50) / 1e6, far.getValueAtPercentile(50) / 1e6);
+    }
+
+    private void carryOut(String order) throws IOException, InterruptedException {
+        int port = cluster.voters().getFirst().adminPort();
+        long end = System.nanoTime() + ORDER_PATIENCE.toNanos();
+        Http.Answer answer = Http.give(port, order);
+        while (answer.status() == HttpURLConnection.HTTP_ACCEPTED && System.nanoTime() - end < 0) {
+            Thread.sleep(ORDER_MILLIS); // an order tells how far it is only when it is given again
+            answer = Http.give(port, order);
+        }
+        if (answer.status() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(order + " is not done: " + answer.text().strip());
+        }
+    }
+
+    private long size() throws IOException {
+        try (RespClient client =
+                RespClient.open(cluster.voters().getFirst().target().at("linearizable"), TIMEOUT)) {
+            return Long.parseLong(client.call("DBSIZE").orElseThrow());
+        }
+    }
+
+    private List<Node> nodesOf(List<String> regions) {
+        return regions.stream()
+                .flatMap(region -> cluster.nodesOf(region).stream())
+                .toList();
+    }
+
+    private static RespClient open(Node node) throws IOException {
+        return RespClient.open(node.target(), TIMEOUT);
+    }
+}
