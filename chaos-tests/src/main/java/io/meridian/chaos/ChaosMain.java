@@ -9,6 +9,8 @@ import io.meridian.chaos.cluster.Devices;
 import io.meridian.chaos.cluster.Docker;
 import io.meridian.chaos.cluster.DockerMissing;
 import io.meridian.chaos.cluster.ProcessCluster;
+import io.meridian.chaos.fault.Changes;
+import io.meridian.chaos.fault.DatabaseMoves;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.MemberChanges;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -81,8 +84,8 @@ public final class ChaosMain implements Callable<Integer> {
     @Option(names = "--voters", description = "Nodes of the home region. Default: ${DEFAULT-VALUE}.")
     private int voters = 3;
 
-    @Option(names = "--learners", description = "Nodes of the other region. Default: ${DEFAULT-VALUE}.")
-    private int learners = 2;
+    @Option(names = "--learners", description = "Nodes of the other region. Default: 2, with --moves 3.")
+    private @Nullable Integer learners;
 
     @Option(
             names = "--only",
@@ -98,6 +101,12 @@ public final class ChaosMain implements Callable<Integer> {
             names = "--members",
             description = "An operator changes the members all the while. Nodes are processes then, on Linux.")
     private boolean changesMembers;
+
+    @Option(
+            names = "--moves",
+            description =
+                    "An operator moves the database and prefixes of its keys all the while. Nodes are processes then.")
+    private boolean movesKeys;
 
     @Option(
             names = "--lost-region",
@@ -149,20 +158,30 @@ public final class ChaosMain implements Callable<Integer> {
         Path folder = folder(Long.toString(seed));
         Duration underFaults = Duration.ofMillis((long) (minutes * 60_000));
         if (losesRegions) {
-            ClusterLayout layout = ClusterLayout.of(voters, learners).withThirdRegion();
+            ClusterLayout layout = ClusterLayout.of(voters, learners()).withThirdRegion();
             try (ProcessCluster cluster = processes(layout, Map.of(), folder)) {
                 return tell(new LostRegionScenario(cluster, seed, System.out::println).run(underFaults, folder));
             }
         }
-        try (Versions versions = changesMembers ? Versions.NONE : versions(folder);
+        try (Versions versions = changesMembers || movesKeys ? Versions.NONE : versions(folder);
                 Cluster cluster = cluster(folder, versions.distributions())) {
-            Optional<MemberChanges> changes = changesMembers && cluster instanceof ProcessCluster processes
-                    ? Optional.of(new MemberChanges(processes, seed))
-                    : Optional.empty();
-            ChaosScenario.Settings settings =
-                    new ChaosScenario.Settings(underFaults, seed, folder, faults(cluster), List.of(), isLateVoter);
+            Optional<Changes> changes = changes(cluster);
+            ChaosScenario.Settings settings = new ChaosScenario.Settings(
+                    underFaults, seed, folder, faults(cluster, changes), List.of(), isLateVoter);
             return tell(new ChaosScenario(cluster, settings, changes, System.out::println).run());
         }
+    }
+
+    /** Three nodes are the fewest of which another takes over when a mover dies. */
+    private int learners() {
+        return Objects.requireNonNullElse(learners, movesKeys ? 3 : 2);
+    }
+
+    private Optional<Changes> changes(Cluster cluster) throws IOException {
+        if (!(cluster instanceof ProcessCluster processes) || !(changesMembers || movesKeys)) {
+            return Optional.empty();
+        }
+        return Optional.of(movesKeys ? new DatabaseMoves(processes, seed) : new MemberChanges(processes, seed));
     }
 
     private Report drill() throws IOException, InterruptedException {
@@ -201,9 +220,9 @@ public final class ChaosMain implements Callable<Integer> {
         return folder;
     }
 
-    private List<Fault> faults(Cluster cluster) {
+    private List<Fault> faults(Cluster cluster, Optional<Changes> changes) {
         List<Fault> longer = FaultTable.longer(cluster, isOnDevices ? Optional.of(devices(cluster)) : Optional.empty());
-        List<Fault> all = changesMembers ? FaultTable.besideChanges(longer) : longer;
+        List<Fault> all = changes.map(operator -> operator.faults(longer)).orElse(longer);
         try {
             return only.isEmpty() ? all : FaultTable.named(all, only);
         } catch (IllegalArgumentException e) {
@@ -223,9 +242,11 @@ public final class ChaosMain implements Callable<Integer> {
     private void checkOptions() {
         String wrong = "";
         if (where.containers && needsProcesses()) {
-            wrong = "--members, --lost-region and --devices need processes";
-        } else if ((changesMembers || losesRegions) && (voters < 2 || learners < 2)) {
+            wrong = "--members, --moves, --lost-region and --devices need processes";
+        } else if ((changesMembers || losesRegions) && (voters < 2 || learners() < 2)) {
             wrong = "--members and --lost-region need two voters and two learners at least";
+        } else if (movesKeys && (changesMembers || losesRegions || next != null || voters != 3)) {
+            wrong = "--moves needs three voters, and takes none of --members, --lost-region and --upgrade-to";
         } else if (losesRegions && (changesMembers || isOnDevices || isLateVoter || !only.isEmpty())) {
             wrong = "--lost-region has faults of its own, and takes no others";
         }
@@ -235,7 +256,7 @@ public final class ChaosMain implements Callable<Integer> {
     }
 
     private boolean needsProcesses() {
-        return changesMembers || losesRegions || isOnDevices;
+        return changesMembers || movesKeys || losesRegions || isOnDevices;
     }
 
     private static int tell(Report report) {
@@ -254,7 +275,7 @@ public final class ChaosMain implements Callable<Integer> {
 
     /** Even seeds run in containers where Docker can run, odd ones as processes, unless an option says where. */
     private Cluster cluster(Path folder, Map<Build, Path> distributions) throws IOException {
-        ClusterLayout layout = ClusterLayout.of(voters, learners);
+        ClusterLayout layout = ClusterLayout.of(voters, learners());
         boolean containers = where.containers || (!where.processes && !needsProcesses() && seed % 2 == 0);
         if (containers) {
             try {
@@ -269,7 +290,7 @@ public final class ChaosMain implements Callable<Integer> {
                 System.out.println("no containers: " + e.getMessage());
             }
         }
-        return processes(layout, distributions, folder);
+        return processes(movesKeys ? layout.withSecondGroup() : layout, distributions, folder);
     }
 
     private ProcessCluster processes(ClusterLayout layout, Map<Build, Path> distributions, Path folder)

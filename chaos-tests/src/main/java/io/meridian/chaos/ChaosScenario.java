@@ -3,10 +3,10 @@ package io.meridian.chaos;
 
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.cluster.Cluster;
+import io.meridian.chaos.fault.Changes;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.Faults;
-import io.meridian.chaos.fault.MemberChanges;
 import io.meridian.chaos.fault.Roles;
 import io.meridian.chaos.fault.Struck;
 import io.meridian.chaos.history.Call;
@@ -60,7 +60,7 @@ public final class ChaosScenario {
 
     private final Cluster cluster;
     private final Nodes nodes;
-    private final Optional<MemberChanges> changes;
+    private final Optional<Changes> changes;
     private final Settings settings;
     private final Consumer<String> log;
     private final Recorder recorder = new Recorder(System::nanoTime, OPERATIONS_MAX);
@@ -71,8 +71,8 @@ public final class ChaosScenario {
         this(cluster, settings, Optional.empty(), log);
     }
 
-    /** The same with an operator who changes the members for as long as faults strike. */
-    ChaosScenario(Cluster cluster, Settings settings, Optional<MemberChanges> changes, Consumer<String> log) {
+    /** The same with an operator who gives orders for as long as faults strike. */
+    ChaosScenario(Cluster cluster, Settings settings, Optional<Changes> changes, Consumer<String> log) {
         this.cluster = cluster;
         this.nodes = new Nodes(cluster);
         this.changes = changes;
@@ -127,7 +127,7 @@ public final class ChaosScenario {
 
     private void work() throws IOException, InterruptedException {
         Workload workload = new Workload(cluster, Dialect.MERIDIAN, recorder, Workload.Settings.usual(settings.seed()));
-        Roles roles = changes.map(MemberChanges::roles).orElseGet(() -> Roles.of(cluster));
+        Roles roles = changes.map(Changes::roles).orElseGet(() -> Roles.of(cluster));
         Faults faults =
                 new Faults(cluster, roles, settings.faults(), Faults.Settings.usual(settings.seed()), this::say);
         CountDownLatch never = new CountDownLatch(1);
@@ -137,7 +137,7 @@ public final class ChaosScenario {
             verdicts.put("peace", inPeace());
             changes.ifPresent(operator -> operator.start(log));
             faults.run(settings.underFaults(), settings.awaited(), never);
-            changes.ifPresent(operator -> verdicts.put("members", operator.finish()));
+            changes.ifPresent(operator -> verdicts.put(operator.name(), operator.finish()));
             if (!settings.awaited().isEmpty()) {
                 verdicts.put("awaited faults", Coverage.ofAwaited(settings.awaited(), faults.struck()));
             }
@@ -167,6 +167,7 @@ public final class ChaosScenario {
     }
 
     private void finish(Workload workload, List<Struck> struck) throws IOException {
+        changes.ifPresent(operator -> verdicts.putAll(operator.checkAtRest()));
         verdicts.put("digests", nodes.sameDigests());
         try {
             workload.finalReads();

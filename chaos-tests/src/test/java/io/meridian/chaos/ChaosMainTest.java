@@ -65,6 +65,8 @@ class ChaosMainTest {
     @Test
     void optionsThatWouldBeIgnoredAreWrongUsage() {
         assertThat(ChaosMain.execute("--members", "--containers")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--moves", "--containers")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--moves", "--members")).isEqualTo(2);
         assertThat(ChaosMain.execute("--members", "--learners=0")).isEqualTo(2);
         assertThat(ChaosMain.execute("--lost-region", "--only=kill-leader")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--minutes=3")).isEqualTo(2);

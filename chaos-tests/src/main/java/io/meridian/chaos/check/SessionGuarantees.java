@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 public final class SessionGuarantees {
     private SessionGuarantees() {}
 
-    /** Checks all sessions on all keys, and that the index of the state that a session is shown never falls. */
+    /** Checks all sessions on all keys, and that the index at which a group shows a session its state never falls. */
     public static Verdict check(List<Operation> operations) {
         Map<String, List<Operation>> byKey = new LinkedHashMap<>();
         operations.stream()
@@ -129,13 +129,14 @@ public final class SessionGuarantees {
     }
 
     private static Verdict indexes(List<Operation> operations) {
-        Map<String, Operation> highest = new HashMap<>();
+        record SessionAtGroup(String session, String group) {}
+        Map<SessionAtGroup, Operation> highest = new HashMap<>();
         List<Operation> byCall = operations.stream()
                 .filter(operation -> operation.isOk() && operation.index() > 0 && isPromised(operation))
                 .sorted(Comparator.comparingLong(Operation::callNanos))
                 .toList();
         for (Operation operation : byCall) {
-            Operation before = highest.get(operation.session());
+            Operation before = highest.put(new SessionAtGroup(operation.session(), operation.group()), operation);
             if (before != null && operation.index() < before.index()) {
                 return new Verdict.Broken("session %s was served at index %d after index %d:\n%s"
                         .formatted(
@@ -144,7 +145,6 @@ public final class SessionGuarantees {
                                 before.index(),
                                 HistoryTable.of(List.of(before, operation))));
             }
-            highest.put(operation.session(), operation);
         }
         return new Verdict.Holds("indexes");
     }

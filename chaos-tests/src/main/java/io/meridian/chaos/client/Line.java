@@ -2,6 +2,7 @@
 package io.meridian.chaos.client;
 
 import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Position;
 import java.time.Duration;
 import java.util.List;
 
@@ -27,8 +28,8 @@ public interface Line extends AutoCloseable {
     /** Continues a session here; waits up to the patience, and tells whether this node has applied as much. */
     boolean sync(String token, Duration patience);
 
-    /** The index of the state that the last read was shown; 0 where it is not told. */
-    long lastIndex();
+    /** The position of the state that the last read was shown; {@link Position#NONE} where it is not told. */
+    Position lastShown();
 
     @Override
     void close();

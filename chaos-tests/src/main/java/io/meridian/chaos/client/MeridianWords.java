@@ -3,6 +3,7 @@ package io.meridian.chaos.client;
 
 import io.meridian.chaos.check.ReplicaDigest;
 import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Position;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,16 @@ public final class MeridianWords {
         }
     }
 
-    /** The index of the state that the last read of this connection was shown. */
-    public static long lastIndex(RespConnection connection) {
+    /** The position of the state that the last read of this connection was shown. */
+    public static Position lastShown(RespConnection connection) {
         if (connection.require("MERIDIAN", "LAST") instanceof List<?> pairs) {
             int at = pairs.indexOf("index");
             if (at >= 0 && at + 1 < pairs.size()) {
-                return Long.parseLong(pairs.get(at + 1).toString());
+                // Earlier builds tell no group: there a database never leaves its own.
+                int group = pairs.indexOf("group");
+                return new Position(
+                        group < 0 ? "" : pairs.get(group + 1).toString(),
+                        Long.parseLong(pairs.get(at + 1).toString()));
             }
         }
         throw new IllegalStateException("MERIDIAN LAST tells no index");

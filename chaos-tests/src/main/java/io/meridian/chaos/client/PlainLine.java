@@ -2,6 +2,7 @@
 package io.meridian.chaos.client;
 
 import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Position;
 import java.time.Duration;
 import java.util.List;
 
@@ -37,8 +38,8 @@ public final class PlainLine implements Line {
     }
 
     @Override
-    public long lastIndex() {
-        return 0;
+    public Position lastShown() {
+        return Position.NONE;
     }
 
     @Override

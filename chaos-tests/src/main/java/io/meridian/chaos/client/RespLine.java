@@ -2,6 +2,7 @@
 package io.meridian.chaos.client;
 
 import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Position;
 import java.time.Duration;
 import java.util.List;
 
@@ -39,8 +40,8 @@ public final class RespLine implements Line {
     }
 
     @Override
-    public long lastIndex() {
-        return MeridianWords.lastIndex(connection);
+    public Position lastShown() {
+        return MeridianWords.lastShown(connection);
     }
 
     @Override

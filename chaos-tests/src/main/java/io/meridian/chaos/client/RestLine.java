@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Position;
 import io.meridian.chaos.network.Address;
 import java.io.IOException;
 import java.net.URI;
@@ -132,8 +133,8 @@ public final class RestLine implements Line {
     }
 
     @Override
-    public long lastIndex() {
-        return 0;
+    public Position lastShown() {
+        return Position.NONE;
     }
 
     @Override

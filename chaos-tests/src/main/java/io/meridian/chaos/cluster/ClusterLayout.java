@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  * @param regions the nodes of each region, in order
  * @param home the region whose nodes are voters; all others are learners
  * @param token the password of the user {@code default}
+ * @param homeGroups how many groups the home region has; each other region has one
  */
-public record ClusterLayout(Map<String, List<String>> regions, String home, String token) {
+public record ClusterLayout(Map<String, List<String>> regions, String home, String token, int homeGroups) {
     public ClusterLayout {
         Map<String, List<String>> copy = new LinkedHashMap<>();
         regions.forEach((region, nodes) -> copy.put(region, List.copyOf(nodes)));
@@ -24,6 +25,11 @@ public record ClusterLayout(Map<String, List<String>> regions, String home, Stri
         if (!regions.containsKey(home)) {
             throw new IllegalArgumentException("the home region " + home + " is not one of " + regions.keySet());
         }
+    }
+
+    /** A layout with one group in each region. */
+    public ClusterLayout(Map<String, List<String>> regions, String home, String token) {
+        this(regions, home, token, 1);
     }
 
     /** A layout with voters in us-east, and learners in eu-west. */
@@ -40,7 +46,23 @@ public record ClusterLayout(Map<String, List<String>> regions, String home, Stri
     public ClusterLayout withThirdRegion() {
         Map<String, List<String>> more = new LinkedHashMap<>(regions);
         more.put("us-west", names("us-west", 1));
-        return new ClusterLayout(more, home, token);
+        return new ClusterLayout(more, home, token, homeGroups);
+    }
+
+    /** The same with two groups in the home region. */
+    public ClusterLayout withSecondGroup() {
+        return new ClusterLayout(regions, home, token, 2);
+    }
+
+    public int groupsOf(String region) {
+        return region.equals(home) ? homeGroups : 1;
+    }
+
+    /** The names of all groups. */
+    public List<String> groups() {
+        return regions.keySet().stream()
+                .flatMap(region -> IntStream.range(0, groupsOf(region)).mapToObj(number -> region + "/" + number))
+                .toList();
     }
 
     private static List<String> names(String region, int count) {
@@ -62,7 +84,7 @@ public record ClusterLayout(Map<String, List<String>> regions, String home, Stri
         return learners;
     }
 
-    /** The group that has the data; it keeps its name wherever it moves. */
+    /** The group that has the data at first; it keeps its name wherever its voters are. */
     public String group() {
         return home + "/0";
     }

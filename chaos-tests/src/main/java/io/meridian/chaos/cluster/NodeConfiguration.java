@@ -33,12 +33,13 @@ public record NodeConfiguration(
     /** The YAML text that {@code meridian server --config} reads. */
     public String yaml() {
         String regions = layout.regions().entrySet().stream()
-                .map(region -> "  %s: {nodes: {%s}}"
+                .map(region -> "  %s: {nodes: {%s}%s}"
                         .formatted(
                                 region.getKey(),
                                 region.getValue().stream()
                                         .map(name -> name + ": \"" + peers.get(name) + '"')
-                                        .collect(Collectors.joining(", "))))
+                                        .collect(Collectors.joining(", ")),
+                                groupsOf(region.getKey())))
                 .collect(Collectors.joining("\n"));
         return """
             cluster: chaos
@@ -63,5 +64,10 @@ public record NodeConfiguration(
                                 layout.home(),
                                 layout.token())
                 + SOON;
+    }
+
+    /** Says nothing of a single group: earlier builds do not know the setting. */
+    private String groupsOf(String region) {
+        return layout.groupsOf(region) == 1 ? "" : ", groups: " + layout.groupsOf(region);
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each order must end, and the replicas must come to the roles that it has given them. All kinds of changes are
  * made, in an order by the seed, before one is made again.
  */
-public final class MemberChanges {
+public final class MemberChanges implements Changes {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private enum Kind {
@@ -59,12 +59,23 @@ public final class MemberChanges {
         this.voters = layout.voters();
     }
 
+    @Override
+    public String name() {
+        return "members";
+    }
+
+    @Override
+    public List<Fault> faults(List<Fault> usual) {
+        return FaultTable.besideChanges(usual);
+    }
+
     /** The roles by the last change that has ended. */
+    @Override
     public Roles roles() {
         return Roles.of(cluster, () -> voters);
     }
 
-    /** Begins, on a thread of its own. */
+    @Override
     public void start(Consumer<String> log) {
         Operator operator = new Operator(cluster, log);
         work = Repair.begin("operator", () -> {
@@ -83,6 +94,7 @@ public final class MemberChanges {
     }
 
     /** Waits until the change that is under way has ended, and the group has its first voters again. */
+    @Override
     public Verdict finish() {
         isOver = true;
         try {

@@ -33,7 +33,7 @@ public final class Operator {
      * A node's answer to an order.
      *
      * @param status of HTTP; 0 where none came
-     * @param rows the table of nodes, if there is one
+     * @param rows the table, if there is one
      */
     public record Said(int status, String message, JsonNode rows) {
         public boolean isDone() {
@@ -46,6 +46,11 @@ public final class Operator {
 
         boolean isSuperseded() {
             return status == 409 && message.contains("has superseded this one");
+        }
+
+        /** Whether the cluster has begun the order, and has ended it without success. */
+        boolean isGivenUp() {
+            return status == 409 && message.startsWith("could not ");
         }
 
         /** Whether the node has failed at the order, or has not understood it. */
@@ -109,13 +114,13 @@ public final class Operator {
     }
 
     /**
-     * Repeats an order until it is done or superseded; throws {@link NotHealed} where it is neither in time.
+     * Repeats an order until it is done, superseded or given up; throws {@link NotHealed} where it does not end in time.
      *
      * @param nodes the next one is asked whenever one refuses, or is silent
      * @param onceBegun runs when the order is first said to be under way
      */
     public Said carryOut(String order, List<String> nodes, Runnable onceBegun) {
-        String once = order + "&run=" + runs.incrementAndGet();
+        String once = order + (order.contains("?") ? "&run=" : "?run=") + runs.incrementAndGet();
         log.accept("order " + once);
         long end = System.nanoTime() + PATIENCE.toNanos();
         boolean hasBegun = false;
@@ -130,7 +135,7 @@ public final class Operator {
                 log.accept("    " + node + ": " + words);
                 last = gist;
             }
-            if (said.isDone() || said.isSuperseded()) {
+            if (said.isDone() || said.isSuperseded() || said.isGivenUp()) {
                 return said;
             }
             if (said.isFailure() || System.nanoTime() - end > 0) {

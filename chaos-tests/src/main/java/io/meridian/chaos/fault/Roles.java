@@ -7,6 +7,7 @@ import io.meridian.chaos.client.RespConnection;
 import io.meridian.chaos.cluster.Cluster;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +24,13 @@ public interface Roles {
      * @param serving those that answer and know a leader; one that was just started does not at once
      * @param leader one of them, or empty: there is none, or it cannot be found out
      * @param voters all that vote, or are about to
+     * @param otherVoters those of another group that has data, and is to keep its majority too
      */
-    record Seen(Set<String> serving, Optional<String> leader, List<String> voters) {}
+    record Seen(Set<String> serving, Optional<String> leader, List<String> voters, List<String> otherVoters) {
+        public Seen(Set<String> serving, Optional<String> leader, List<String> voters) {
+            this(serving, leader, voters, List.of());
+        }
+    }
 
     Seen look();
 
@@ -53,17 +59,43 @@ public interface Roles {
         };
     }
 
+    /** The same where the data moves to the learners' own group too: that keeps its majority, if it can lose a voter. */
+    static Roles ofBothRegions(Cluster cluster) {
+        List<String> far = cluster.layout().learners();
+        return far.size() < 3
+                ? of(cluster)
+                : () -> {
+                    Seen home = of(cluster).look();
+                    Set<String> serving = new HashSet<>(home.serving());
+                    serving.addAll(of(cluster, () -> far).look().serving());
+                    return new Seen(serving, home.leader(), home.voters(), far);
+                };
+    }
+
+    /** A running node that takes itself for the leader of a group. */
+    static Optional<String> leaderOf(Cluster cluster, String group) {
+        return cluster.layout().nodes().stream()
+                .filter(node -> group.startsWith(cluster.layout().regionOf(node) + "/"))
+                .filter(node -> cluster.state(node) == Cluster.State.RUNNING)
+                .filter(node ->
+                        view(cluster, node, group).filter(ReplicaView::isLeader).isPresent())
+                .findFirst();
+    }
+
     /** A node, and its view of its replica. */
     record NodeView(String node, ReplicaView view) {}
 
     /** A node's view of its replica of the home region's data; empty where it does not answer now. */
     static Optional<ReplicaView> view(Cluster cluster, String node) {
+        return view(cluster, node, cluster.layout().group());
+    }
+
+    private static Optional<ReplicaView> view(Cluster cluster, String node, String group) {
         Duration patience = Duration.ofMillis(500);
-        String home = cluster.layout().home() + "/";
         try (RespConnection connection =
                 RespConnection.open(cluster.resp(node), cluster.layout().token(), patience)) {
             return MeridianWords.replicas(connection).stream()
-                    .filter(view -> view.group().startsWith(home))
+                    .filter(view -> view.group().equals(group))
                     .findFirst();
         } catch (JedisException notNow) {
             return Optional.empty();

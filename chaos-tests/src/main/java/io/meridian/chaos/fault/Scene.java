@@ -4,6 +4,7 @@ package io.meridian.chaos.fault;
 import io.meridian.chaos.cluster.Cluster;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,15 +45,19 @@ public final class Scene {
 
     /** Whether enough voters serve when these are gone as well; to spare none is always possible. */
     public boolean canSpare(Set<String> voters) {
-        if (voters.isEmpty()) {
+        return canSpare(voters, voters()) && canSpare(voters, seen.otherVoters());
+    }
+
+    private boolean canSpare(Set<String> voters, List<String> all) {
+        if (Collections.disjoint(voters, all)) {
             return true;
         }
         Set<String> left = new HashSet<>(seen.serving());
         harms.forEach(harm -> left.removeAll(harm.lost()));
         left.removeAll(voters);
-        Set<String> gone = new HashSet<>(voters());
+        Set<String> gone = new HashSet<>(all);
         gone.removeAll(left);
-        return gone.size() <= (voters().size() - 1) / 2;
+        return gone.size() <= (all.size() - 1) / 2;
     }
 
     /** Whether the node runs, belongs to no other harm and can be spared. */
@@ -77,7 +82,7 @@ public final class Scene {
 
     /** The voters that are lost with this node: itself, or none. */
     public Set<String> lostWith(String node) {
-        return voters().contains(node) ? Set.of(node) : Set.of();
+        return voters().contains(node) || seen.otherVoters().contains(node) ? Set.of(node) : Set.of();
     }
 
     /** The role of a node; unknown for voters while no leader is known. */

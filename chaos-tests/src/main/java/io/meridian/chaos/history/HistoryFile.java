@@ -88,6 +88,9 @@ public final class HistoryFile {
         if (operation.index() != 0) {
             line.put("index", operation.index());
         }
+        if (!operation.group().isEmpty()) {
+            line.put("group", operation.group());
+        }
         return JSON.writeValueAsString(line);
     }
 
@@ -122,7 +125,8 @@ public final class HistoryFile {
                 Outcome.valueOf(upper(field(line, "outcome").asText())),
                 new Place(field(line, "region").asText(), field(line, "node").asText()),
                 Level.valueOf(upper(field(line, "level").asText())),
-                line.path("index").asLong(0));
+                line.path("index").asLong(0),
+                line.path("group").asText(""));
     }
 
     private static String nameOf(Call call) {

@@ -10,6 +10,7 @@ package io.meridian.chaos.history;
  * @param process the client; its calls are made one after the other, and those that overlap are a pipeline
  * @param session the session whose guarantees hold for it; it may move between nodes
  * @param index the log index that the reply named; 0 when unknown
+ * @param group the one whose log that is; empty when unknown
  */
 public record Operation(
         int process,
@@ -22,7 +23,8 @@ public record Operation(
         Outcome outcome,
         Place place,
         Level level,
-        long index) {
+        long index,
+        String group) {
 
     public Operation {
         if (returnNanos < callNanos) {
@@ -31,6 +33,22 @@ public record Operation(
         if (outcome == Outcome.OK && result instanceof Result.Failure) {
             throw new IllegalArgumentException("an acknowledged operation has no error: " + result);
         }
+    }
+
+    /** An operation whose reply named no group. */
+    public Operation(
+            int process,
+            String session,
+            Call call,
+            String key,
+            Result result,
+            long callNanos,
+            long returnNanos,
+            Outcome outcome,
+            Place place,
+            Level level,
+            long index) {
+        this(process, session, call, key, result, callNanos, returnNanos, outcome, place, level, index, "");
     }
 
     public boolean isOk() {
@@ -68,7 +86,8 @@ public record Operation(
 
     /** The same call with another result. */
     public Operation withResult(Result other) {
-        return new Operation(process, session, call, key, other, callNanos, returnNanos, outcome, place, level, index);
+        return new Operation(
+                process, session, call, key, other, callNanos, returnNanos, outcome, place, level, index, group);
     }
 
     /** One line for a person, without times: {@code p3 set r1 "a" -> ok}. */

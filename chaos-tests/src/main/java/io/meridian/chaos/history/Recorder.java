@@ -88,8 +88,8 @@ public final class Recorder {
             return ended;
         }
 
-        /** Notes the index of the state that the call was shown; for one that has ended well. */
-        public void at(long index) {
+        /** Notes the position of the state that the call was shown; for one that has ended well. */
+        public void at(Position shown) {
             Operation was = operation;
             operation = new Operation(
                     was.process(),
@@ -102,7 +102,8 @@ public final class Recorder {
                     was.outcome(),
                     was.place(),
                     was.level(),
-                    index);
+                    shown.index(),
+                    shown.group());
         }
 
         /** Notes that the call certainly did not happen. */

@@ -216,7 +216,7 @@ final class RovingSession {
         } else if (isBeyondToken) {
             Operation newest = ended.getLast();
             if (newest.isOk() && newest.isRead() && random.nextInt(READS_PER_INDEX) == 0) {
-                last.at(line().lastIndex());
+                last.at(line().lastShown());
             }
             token = line().token();
             isBeyondToken = false;

@@ -68,6 +68,10 @@ final class Script {
     }
 
     Script indexed(int process, int from, int to, String value, long index) {
+        return indexed(process, from, to, value, "us/0", index);
+    }
+
+    Script indexed(int process, int from, int to, String value, String group, long index) {
         Operation plain =
                 read(process, from, to, value, Level.SESSION).operations.removeLast();
         operations.add(new Operation(
@@ -81,7 +85,8 @@ final class Script {
                 Outcome.OK,
                 plain.place(),
                 Level.SESSION,
-                index));
+                index,
+                group));
         return this;
     }
 

@@ -148,4 +148,12 @@ class SessionGuaranteesTest {
         assertThat(broken(register().set(9, 0, 1, "a").indexed(1, 2, 3, "a", 7).indexed(1, 4, 5, "a", 6)))
                 .contains("index 6 after index 7");
     }
+
+    @Test
+    void eachGroupHasIndexesOfItsOwn() {
+        Script moved =
+                register().set(9, 0, 1, "a").indexed(1, 2, 3, "a", "us/0", 7).indexed(1, 4, 5, "a", "eu/0", 2);
+        holds(moved);
+        assertThat(broken(moved.indexed(1, 6, 7, "a", "us/0", 6))).contains("index 6 after index 7");
+    }
 }

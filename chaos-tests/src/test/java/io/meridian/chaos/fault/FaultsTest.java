@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -139,6 +140,17 @@ class FaultsTest {
                 .isNotEmpty()
                 .filteredOn(struck -> !struck.fault().startsWith("cut"))
                 .noneMatch(struck -> Set.of("us-east-1", "us-east-2").contains(struck.whom()));
+    }
+
+    @Test
+    void anotherGroupWithDataKeepsItsMajorityToo() {
+        List<String> far = List.of("eu-west-1", "eu-west-2", "eu-west-3");
+        Set<String> serving = Set.of("us-east-1", "us-east-2", "us-east-3", "eu-west-1", "eu-west-2");
+        Scene scene =
+                new Scene(cluster, new Roles.Seen(serving, Optional.empty(), VOTERS, far), List.of(), new Random(1));
+
+        assertThat(scene.isFree("us-east-1")).isTrue();
+        assertThat(scene.isFree("eu-west-1")).isFalse();
     }
 
     @Test

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.fault;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.chaos.check.Placement;
+import io.meridian.chaos.check.Verdict;
+import io.meridian.chaos.client.MeridianWords;
+import io.meridian.chaos.client.RespConnection;
+import io.meridian.chaos.cluster.Cluster;
+import io.meridian.chaos.history.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import redis.clients.jedis.exceptions.JedisException;
+
+/** Asks nodes what their groups hold of the workload's database. Safe for any thread. */
+record Holdings(Cluster cluster, Operator operator) {
+    private static final Duration REPLY = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Nobody writes these keys twice, so only a move's walk brings them along; they fill several of its batches. */
+    private static final List<String> STILL =
+            IntStream.range(0, 2_000).mapToObj(i -> "still:" + i).toList();
+
+    private static String valueOf(String key) {
+        return key.repeat(25);
+    }
+
+    /** Writes the keys that never change. */
+    void fill() {
+        String[] pairs = STILL.stream()
+                .flatMap(key -> List.of(key, valueOf(key)).stream())
+                .toArray(String[]::new);
+        Repair.until(
+                PATIENCE,
+                () -> {
+                    try (RespConnection connection =
+                            open(cluster.layout().voters().getFirst())) {
+                        connection.require("MSET", pairs);
+                        return true;
+                    } catch (JedisException notYet) {
+                        return false;
+                    }
+                },
+                () -> "the keys that never change are written");
+    }
+
+    /** What a node's replicas have; nothing where it does not answer. */
+    List<Placement.Held> at(String node) {
+        return operator.ask(node, "databases?replicas")
+                .rows()
+                .valueStream()
+                .map(row -> new Placement.Held(
+                        row.path("group").asText(),
+                        row.path("generation").asLong(),
+                        row.path("stage").asText(),
+                        row.path("keys").asLong(),
+                        row.path("serves").valueStream().map(JsonNode::asText).toList()))
+                .toList();
+    }
+
+    /** The groups by prefix, as the table of databases in an answer has them. */
+    static Map<String, String> groupsIn(Operator.Said said) {
+        return said.rows()
+                .valueStream()
+                .collect(Collectors.toMap(
+                        row -> row.path("prefix").asText(),
+                        row -> row.path("group").asText()));
+    }
+
+    /** Waits until all nodes have the keys as they are placed: sweeps take their time, and some keys still end. */
+    Verdict check(Placement placement) {
+        for (String node : cluster.layout().nodes()) {
+            AtomicReference<Optional<String>> difference = new AtomicReference<>(Optional.empty());
+            if (!Repair.isSoon(PATIENCE, () -> {
+                difference.set(differenceAt(node, placement));
+                return difference.get().isEmpty();
+            })) {
+                return new Verdict.Broken(
+                        node + ", after " + PATIENCE + ": " + difference.get().orElseThrow());
+            }
+        }
+        return new Verdict.Holds("each key is in its group and in no other: " + placement.groups());
+    }
+
+    private Optional<String> differenceAt(String node, Placement placement) {
+        Operator.Said catalog = operator.ask(node, "databases");
+        if (!catalog.message().isEmpty() || !groupsIn(catalog).equals(placement.groups())) {
+            return Optional.of("the catalog says '%s' and %s, not %s"
+                    .formatted(catalog.message(), groupsIn(catalog), placement.groups()));
+        }
+        try (RespConnection connection = open(node)) {
+            MeridianWords.level(connection, Level.LINEARIZABLE);
+            List<String> keys = ((List<?>) connection.require("KEYS", "*"))
+                    .stream().map(Object::toString).toList();
+            if (keys.stream().distinct().count() < keys.size()) {
+                return Optional.of("KEYS lists a key twice");
+            }
+            if (!connection
+                    .require("MGET", STILL.toArray(String[]::new))
+                    .equals(STILL.stream().map(Holdings::valueOf).toList())) {
+                return Optional.of("keys that nobody has changed are gone, or have other values");
+            }
+            return placement.difference(at(node), keys);
+        } catch (JedisException failed) {
+            return Optional.of("keys cannot be read: " + failed.getMessage());
+        }
+    }
+
+    private RespConnection open(String node) {
+        return RespConnection.open(cluster.resp(node), cluster.layout().token(), REPLY);
+    }
+}
