@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 
-/** The measurements of a database that moves from home to the second region, and of a prefix that goes on to the third. */
+/** Measures a database that moves from home to the second region, and a prefix that goes on to the third. */
 final class MoveTrials {
     static final int KEYS = 100_000;
 

@@ -145,8 +145,8 @@ public final class DatabaseMoves implements Changes {
     }
 
     /**
-     * Begins a move of which a group is the source, or the target, as soon as the one under way has ended; first another
-     * one, where the group has no keys to give, or none to take. Empty while an earlier ambush lasts.
+     * Begins a move of which a group is the source, or the target, as soon as the one under way has ended; first
+     * another one, where the group has no keys to give, or none to take. Empty while an earlier ambush lasts.
      *
      * @param side gives the source or the target of a move
      * @param beside is begun with the move, and is told when its order has ended

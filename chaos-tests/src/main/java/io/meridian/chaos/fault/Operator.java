@@ -114,7 +114,7 @@ public final class Operator {
     }
 
     /**
-     * Repeats an order until it is done, superseded or given up; throws {@link NotHealed} where it does not end in time.
+     * Repeats an order until it is done, superseded or given up; throws {@link NotHealed} where that takes too long.
      *
      * @param nodes the next one is asked whenever one refuses, or is silent
      * @param onceBegun runs when the order is first said to be under way

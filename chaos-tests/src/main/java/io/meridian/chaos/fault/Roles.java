@@ -59,7 +59,7 @@ public interface Roles {
         };
     }
 
-    /** The same where the data moves to the learners' own group too: that keeps its majority, if it can lose a voter. */
+    /** The same where data moves to the learners' own group too: with three voters or more, that keeps its majority. */
     static Roles ofBothRegions(Cluster cluster) {
         List<String> far = cluster.layout().learners();
         return far.size() < 3
