@@ -41,7 +41,7 @@ public final class Errors {
     public static final Reply.Failure OVERFLOW = new Reply.Failure("ERR increment or decrement would overflow");
 
     /** The answer of a group that does not serve what it is asked for. */
-    public static final Reply.Failure MOVED =
+    public static final Reply.Failure KEYS_MOVING =
             FailureKind.TRYAGAIN.failure("the keys are moving to another group, nothing was applied");
 
     /** The answer to what would need several groups at once. */

@@ -124,7 +124,7 @@ final class Asking implements Query {
         query = null;
         replica = null;
         // The keys may have come to the group by an entry that this replica has yet to apply.
-        boolean isElsewhere = reply instanceof Reply.Failure && reply.equals(Errors.MOVED);
+        boolean isElsewhere = reply instanceof Reply.Failure && reply.equals(Errors.KEYS_MOVING);
         return isLong || isTooOld || isElsewhere || (metUnsettled && !at.isEventual()) ? null : reply;
     }
 

@@ -180,7 +180,7 @@ abstract class Blocked implements Waits.Wait {
             tell(hasHeard || end instanceof Reply.Failure ? end : reply);
         } else if (hasMoved) {
             moved();
-        } else if (reply.equals(Errors.MOVED)) {
+        } else if (reply.equals(Errors.KEYS_MOVING)) {
             forget();
             lane.schedule(this::moved, MOVING_MILLIS);
         } else {

@@ -201,6 +201,12 @@ final class ClientRow implements Session.Client {
         lastCommand.setRelease(command);
     }
 
+    /** Whether both use the same database; on any thread. */
+    boolean isBeside(ClientRow other) {
+        Optional<String> own = database();
+        return own.isPresent() && own.equals(other.database());
+    }
+
     @Override
     public Session.Caller caller() {
         return new Session.Caller(connection.remoteAddress(), connection.localAddress(), ageSeconds());

@@ -15,12 +15,14 @@ import java.util.Optional;
 record ClientsBeside(RouterSession one, Map<Long, RouterSession> open, Pauses pauses) implements Clients {
     @Override
     public List<RouterSession> all() {
-        return open.values().stream().filter(one::isBeside).toList();
+        return open.values().stream()
+                .filter(other -> one.row().isBeside(other.row()))
+                .toList();
     }
 
     @Override
     public Optional<RouterSession> find(long id) {
-        return Optional.ofNullable(open.get(id)).filter(one::isBeside);
+        return Optional.ofNullable(open.get(id)).filter(other -> one.row().isBeside(other.row()));
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class Layouts {
     /** What this node knows of one database. */
     static final class OfDatabase {
         private final Database database;
-        private volatile @Nullable Homes now;
+        private volatile @Nullable RoutedLayout now;
         // These two are guarded by the monitor of all. The newest layout may name a group that has no replica here yet.
         private Layout newest;
         private long holdEndNanos;
@@ -37,8 +37,8 @@ public final class Layouts {
         }
 
         /** Another object after each change. */
-        Homes now() {
-            Homes known = now;
+        RoutedLayout now() {
+            RoutedLayout known = now;
             if (known == null) {
                 throw new IllegalStateException("the topology lacks a group of database " + database.name());
             }
@@ -133,7 +133,7 @@ public final class Layouts {
         if (heard.generation() > one.newest.generation()) {
             one.newest = heard;
         }
-        Homes before = one.now;
+        RoutedLayout before = one.now;
         if (before != null && before.layout().generation() == one.newest.generation()) {
             return;
         }
@@ -144,7 +144,7 @@ public final class Layouts {
         if (routes.size() < groups.size()) {
             return;
         }
-        Homes next = new Homes(one.database.id(), one.newest, routes, false);
+        RoutedLayout next = new RoutedLayout(one.database.id(), one.newest, routes, false);
         // The users first: a client that goes on is let in by those of the new group.
         if (before == null || before.main() != next.main()) {
             router.credentials()

@@ -205,7 +205,7 @@ final class Login implements Session.Authentication, Multi.Guard {
             // Neither this node's replica nor a leader has told the users.
             throw new CommandException(RouterErrors.noLeader(home()));
         }
-        if (!now.permissions().isEverything() && !session.transactions().isImpliedEnd(command)) {
+        if (!now.permissions().isEverything() && !session.transacted().isImpliedEnd(command)) {
             Optional<Denial> denial = denial(command.spec(), args, BY_ITSELF);
             if (denial.isPresent()) {
                 throw new CommandException(line(denial.get(), command.spec()));

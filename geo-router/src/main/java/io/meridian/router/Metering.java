@@ -159,7 +159,7 @@ final class Metering {
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
-            if (!replies[0].equals(Reply.OK) && !replies[0].equals(Errors.MOVED)) {
+            if (!replies[0].equals(Reply.OK) && !replies[0].equals(Errors.KEYS_MOVING)) {
                 LOG.warn("{} does not take what clients have used here: {}", node(), replies[0]);
             }
         }

@@ -181,10 +181,13 @@ public final class Router {
 
     private GroupRoute newRoute(Group group, Replica replica) {
         GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
-        replica.onEffects(
+        Runnable missed = () -> lanes.values().forEach(lane -> lane.listeners().missed(route));
+        MessageGate gate = new MessageGate(
+                name -> findRoute(name).map(GroupRoute::replica),
                 effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
-                () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
-                interests);
+                missed,
+                requestTimeoutMillis());
+        replica.onEffects(effects -> gate.take(effects, replica.residences()), missed, interests);
         replica.onLeaderChange(() -> {
             route.leaderChanged();
             for (Lane lane : lanes.values()) {

@@ -295,6 +295,10 @@ public final class RouterSession implements Session {
         return new SessionAudit(router.counters().audit(), row);
     }
 
+    Transactions transacted() {
+        return transactions;
+    }
+
     Writes writes() {
         return writes;
     }
@@ -497,7 +501,7 @@ public final class RouterSession implements Session {
     }
 
     @Override
-    public Transactions transactions() {
+    public Session.Transacting transactions() {
         return transactions;
     }
 
@@ -559,12 +563,6 @@ public final class RouterSession implements Session {
         taken.end();
         row.reset();
         admit(router.credentials().anonymous());
-    }
-
-    /** Whether both use the same database; on any thread. */
-    boolean isBeside(RouterSession other) {
-        Optional<String> database = row.database();
-        return database.isPresent() && database.equals(other.row.database());
     }
 
     /**

@@ -29,9 +29,9 @@ final class Routing {
     private final Router router;
     private Layouts.@Nullable OfDatabase database;
     // What the session goes by; null before its first command that needs a group.
-    private @Nullable Homes homes;
+    private @Nullable RoutedLayout homes;
     // The same object, or null where the database is split or held.
-    private @Nullable Homes plain;
+    private @Nullable RoutedLayout plain;
     private @Nullable GroupRoute current;
 
     /** What is to be done with a command. */
@@ -78,12 +78,12 @@ final class Routing {
     }
 
     /** The groups of the session's database as this node knows them now; only for a session that was let in. */
-    Homes newest() {
+    RoutedLayout newest() {
         return Objects.requireNonNull(database).now();
     }
 
     /** Those that the session goes by. */
-    Homes homes() {
+    RoutedLayout homes() {
         return homes == null ? newest() : homes;
     }
 
@@ -100,7 +100,7 @@ final class Routing {
         if (isLocal && !isEnd && command.spec().keys().isEmpty()) {
             return Way.ONE;
         }
-        Homes now = newest();
+        RoutedLayout now = newest();
         if (now.isHeld()) {
             return Way.HELD;
         }
@@ -140,7 +140,7 @@ final class Routing {
      * Has a blocked command, of which no try is under way, go by the newest layout; refuses it as {@link #wayOf} does.
      */
     void follow(Spec command, Args line) {
-        Homes now = newest();
+        RoutedLayout now = newest();
         adopt(now);
         Needed needed = new Needed(now);
         needed.add(command, line);
@@ -170,7 +170,7 @@ final class Routing {
         newest().routes().reversed().forEach(route -> route.replica().read(session.databaseId(), 0, query.answering()));
     }
 
-    private void adopt(Homes now) {
+    private void adopt(RoutedLayout now) {
         homes = now;
         plain = now.isSplit() || now.isHeld() ? null : now;
         if (!now.isSplit()) {
@@ -186,11 +186,11 @@ final class Routing {
 
     /** The groups that some commands need. */
     private static final class Needed {
-        private final Homes homes;
+        private final RoutedLayout homes;
         private @Nullable GroupRoute first;
         boolean areSeveral;
 
-        Needed(Homes homes) {
+        Needed(RoutedLayout homes) {
             this.homes = homes;
         }
 

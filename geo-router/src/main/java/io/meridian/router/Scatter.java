@@ -34,7 +34,7 @@ final class Scatter {
     private final Reads reads;
     private final Command command;
     private final Args args;
-    private final Homes homes;
+    private final RoutedLayout homes;
     private final ReplySink sink;
     private final List<Part> parts;
     private final List<Reply> replies = new ArrayList<>();

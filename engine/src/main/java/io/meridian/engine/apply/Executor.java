@@ -54,7 +54,7 @@ final class Executor {
             if (partial != null
                     && !write.spec().has(Flag.FROM_NODES)
                     && !Spread.isServed(partial, write.spec(), line)) {
-                return Errors.MOVED;
+                return Errors.KEYS_MOVING;
             }
             return run(write.parser().parseAgain(line), database, number, at, isFull);
         }

@@ -210,7 +210,7 @@ public class ReadExecution implements Execution {
         }
         Residence partial = keys.partial();
         if (partial != null && !Spread.isServed(partial, command.spec(), line)) {
-            throw new CommandException(partial.servesAny() ? ELSEWHERE : Errors.MOVED);
+            throw new CommandException(partial.servesAny() ? ELSEWHERE : Errors.KEYS_MOVING);
         }
         return command;
     }

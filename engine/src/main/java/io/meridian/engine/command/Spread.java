@@ -84,7 +84,7 @@ public enum Spread {
             return keys -> {
                 Residence partial = keys.partial();
                 if (partial != null && generation < partial.next().generation()) {
-                    throw new CommandException(Errors.MOVED);
+                    throw new CommandException(Errors.KEYS_MOVING);
                 }
                 return query.on(keys);
             };

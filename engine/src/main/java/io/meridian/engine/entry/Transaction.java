@@ -53,7 +53,7 @@ public record Transaction(
     @Override
     public Reply in(Execution execution) {
         if (!isServed(execution)) {
-            return Errors.MOVED;
+            return Errors.KEYS_MOVING;
         }
         for (Watch watch : watches) {
             if (!execution.keys().numbered(watch.number()).isUnchanged(watch.key(), watch.version())) {

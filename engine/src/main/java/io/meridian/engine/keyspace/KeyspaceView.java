@@ -50,7 +50,7 @@ public interface KeyspaceView {
 
     /**
      * What the group serves of the database where that is not all of it; else null. A look at another key is refused
-     * with {@link io.meridian.engine.Errors#MOVED}.
+     * with {@link io.meridian.engine.Errors#KEYS_MOVING}.
      */
     @Nullable
     Residence partial();

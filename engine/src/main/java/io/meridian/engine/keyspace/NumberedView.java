@@ -126,21 +126,21 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     final void requireMain() {
         Residence partial = partial();
         if (partial != null && !partial.isMain()) {
-            throw new CommandException(Errors.MOVED);
+            throw new CommandException(Errors.KEYS_MOVING);
         }
     }
 
     private void requireAny() {
         Residence partial = partial();
         if (partial != null && !partial.servesAny()) {
-            throw new CommandException(Errors.MOVED);
+            throw new CommandException(Errors.KEYS_MOVING);
         }
     }
 
     /** The keys among which a key is, if it is there; refuses the command where it is another group's. */
     private NumberedKeys heldFor(Bytes key) {
         if (!keys.serves(database, key)) {
-            throw new CommandException(Errors.MOVED);
+            throw new CommandException(Errors.KEYS_MOVING);
         }
         return keys.at(database, number);
     }

@@ -229,9 +229,9 @@ class MoveTest {
                 "EVAL 'return 1' 0",
                 "MERIDIAN USERS",
                 "FUNCTION LIST")) {
-            assertThat(group.run(line)).as(line).isEqualTo(Errors.MOVED);
+            assertThat(group.run(line)).as(line).isEqualTo(Errors.KEYS_MOVING);
         }
-        assertThat(group.apply(group.entries.transaction("SET a 2"))).isEqualTo(Errors.MOVED);
+        assertThat(group.apply(group.entries.transaction("SET a 2"))).isEqualTo(Errors.KEYS_MOVING);
     }
 
     @Test
@@ -402,9 +402,9 @@ class MoveTest {
         assertThat(eu.run(get + "eu:1")).isEqualTo(Reply.Bulk.of("1"));
         assertThat(us.run(get + "eu:1")).asString().contains("CROSSREGION");
         for (String line : List.of("GET eu:1", "MSET us:1 2 eu:1 2", "FLUSHALL", "KEYS *", "SORT l GET eu:* STORE m")) {
-            assertThat(us.run(line)).as(line).isEqualTo(Errors.MOVED);
+            assertThat(us.run(line)).as(line).isEqualTo(Errors.KEYS_MOVING);
         }
-        assertThat(us.apply(us.entries.transaction("SET us:1 2", "SET eu:1 2"))).isEqualTo(Errors.MOVED);
+        assertThat(us.apply(us.entries.transaction("SET us:1 2", "SET eu:1 2"))).isEqualTo(Errors.KEYS_MOVING);
         assertThat(us.run("GET us:1")).isEqualTo(Reply.Bulk.of("1"));
         us.tidy(PLACED);
         assertThat(us.state.size()).isEqualTo(5_000);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The groups that a cluster begins with, and in which of them a database begins. It is part of the topology for good,
- * so that all nodes find the same group for a database, also for one that is added later (ADR 0061).
+ * so that all nodes find the same group for a database, also for one that is added later (ADR 0060).
  *
  * @param groups how many groups of three voters a region begins with; any other has one, in which all its nodes vote
  * @param named by the id of a database, the group that it names; kept only where its id would give another

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a leader's heartbeats to one learner, and holds back those that tell it nothing new (ADR 0062).
+ * Sends a leader's heartbeats to one learner, and holds back those that tell it nothing new (ADR 0061).
  *
  * <p>JRaft sends a replica one heartbeat at a time, so while one is held there are no others. To Raft that is a slow
  * network, and no majority waits for a learner. Safe for any thread; no method waits.

@@ -146,7 +146,7 @@ public final class Mover implements AutoCloseable {
     /** @param failure why the move is to be given up; empty where it is not */
     private void attempt(MoveRecord move, String failure) throws InterruptedException {
         Layout from = Topology.layoutOf(move.getFrom());
-        Attempt attempt = attemptAt(move);
+        MoveAttempt attempt = attemptAt(move);
         Layout holding;
         try {
             holding = attempt.settle();
@@ -182,8 +182,8 @@ public final class Mover implements AutoCloseable {
         moves.end(move, holding, hasMoved ? "" : failure);
     }
 
-    private Attempt attemptAt(MoveRecord move) {
-        return new Attempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
+    private MoveAttempt attemptAt(MoveRecord move) {
+        return new MoveAttempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
     }
 
     private Replica replica(String group) {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * One try at a move, on the node that leads its target (ADR 0059). Whatever an earlier one has left, and wherever this
  * one ends: at most one of the two groups serves the keys. For one thread; its methods throw {@link Setback}.
  */
-final class Attempt {
-    private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
+final class MoveAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveAttempt.class);
 
     /** After so many rounds that took too long, keys are taken to go on changing as they do. */
     private static final int ROUNDS_MAX = 20;
@@ -52,7 +52,7 @@ final class Attempt {
     // When the round began for which clients wait.
     private OptionalLong lastRoundNanos = OptionalLong.empty();
 
-    Attempt(MoveRecord move, Replica source, Replica target, Errands errands, Moves moves) {
+    MoveAttempt(MoveRecord move, Replica source, Replica target, Errands errands, Moves moves) {
         this.move = move;
         this.from = Topology.layoutOf(move.getFrom());
         this.to = Topology.layoutOf(move.getTo());

@@ -6,7 +6,7 @@ import io.meridian.engine.keyspace.Layout;
 import java.util.List;
 
 /** A layout of a database with the routes to its groups, as this node goes by it at one time. Safe for any thread. */
-final class Homes {
+final class RoutedLayout {
     private final int database;
     private final Layout layout;
     private final List<GroupRoute> routes;
@@ -18,7 +18,7 @@ final class Homes {
      * @param routes one for each of the layout's groups, in their order
      * @param isHeld whether commands wait for the next layout
      */
-    Homes(int database, Layout layout, List<GroupRoute> routes, boolean isHeld) {
+    RoutedLayout(int database, Layout layout, List<GroupRoute> routes, boolean isHeld) {
         this.database = database;
         this.layout = layout;
         this.routes = List.copyOf(routes);
@@ -26,8 +26,8 @@ final class Homes {
         this.areKnownHere = layout.generation() == 0;
     }
 
-    Homes held(boolean whether) {
-        return new Homes(database, layout, routes, whether);
+    RoutedLayout held(boolean whether) {
+        return new RoutedLayout(database, layout, routes, whether);
     }
 
     Layout layout() {

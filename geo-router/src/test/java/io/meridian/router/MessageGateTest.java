@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.keyspace.Effects;
+import io.meridian.engine.keyspace.Effects.Effect;
+import io.meridian.engine.keyspace.KeyEvent;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.engine.testing.Bundles;
+import io.meridian.router.testing.EngineReplica;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A database has moved from us/0 to eu/0, and this node's replica of us/0 has not applied its fence yet. */
+final class MessageGateTest {
+    private static final Effect CHANGE =
+            new Effects.Change(0, 0, Effects.Extent.KEY, Bytes.of("k"), KeyEvent.NONE, Effects.Writer.NONE);
+
+    private final ExecutorService applier = Executors.newSingleThreadExecutor();
+    private final EngineReplica old = new EngineReplica("us/0", "here", applier);
+    private final Layout layout = Layout.first("us/0")
+            .moved(Bytes.EMPTY, "eu/0")
+            .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1));
+    private final Map<Integer, Residence> residences =
+            Map.of(0, new Residence("eu/0", layout, layout, Residence.Stage.SETTLED, 1, 0));
+    private final BlockingQueue<Effect> heard = new LinkedBlockingQueue<>();
+    private final Semaphore missed = new Semaphore(0);
+    private final MessageGate gate = new MessageGate(_ -> Optional.of(old), heard::addAll, missed::release, 60_000);
+
+    @AfterEach
+    void close() {
+        old.close();
+    }
+
+    private static Effect message(int database, String content) {
+        return new Effects.Message(database, Effects.Kind.CHANNEL, Bytes.of("news"), Bytes.of(content));
+    }
+
+    @Test
+    void itsMessagesWaitForTheFenceAndNothingElseDoes() throws InterruptedException {
+        gate.take(List.of(message(0, "a"), CHANGE, message(1, "other")), residences);
+        gate.take(List.of(message(0, "b")), residences);
+        assertThat(heard).containsExactly(CHANGE, message(1, "other"));
+        heard.clear();
+
+        Bundle any = new Bundle(1, 1);
+        Bundles.write(any, 0, 0, Args.of("SET", "k", "v"));
+        old.submit(any, new Bundle.Completion() {
+            @Override
+            public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {}
+
+            @Override
+            public void failed(Bundle.Outcome outcome, String reason) {}
+        });
+
+        assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "a"));
+        gate.take(List.of(message(0, "c")), residences);
+        assertThat(heard).containsExactly(message(0, "b"), message(0, "c"));
+    }
+
+    @Test
+    void subscribersAreToldOnceWhereTheFenceNeverComes() throws Exception {
+        gate.take(List.of(message(0, "a")), residences);
+
+        applier.submit(() -> old.giveUpWaitingFor(60_000)).get();
+
+        assertThat(missed.availablePermits()).isOne();
+        gate.take(List.of(message(0, "b")), residences);
+        assertThat(heard).containsExactly(message(0, "b"));
+    }
+
+    @Test
+    void soTheyAreWhereTooMuchWaits() {
+        gate.take(List.of(message(0, "x".repeat(17 << 20))), residences);
+
+        assertThat(missed.availablePermits()).isOne();
+        assertThat(heard).isEmpty();
+    }
+}
