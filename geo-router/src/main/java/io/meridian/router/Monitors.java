@@ -90,7 +90,7 @@ final class Monitors {
         }
         Reply.@Nullable Status line = null;
         for (Monitor monitor : monitors) {
-            if (monitor.session().isBeside(from)) {
+            if (monitor.session().row().isBeside(from.row())) {
                 if (line == null) {
                     line = new Reply.Status(line(
                             from.host().epochMicros(),

@@ -112,9 +112,9 @@ public final class GroupState {
         return keys.size(database);
     }
 
-    /** See {@link GroupKeys#beginDeparture}; under the shared lock. */
+    /** See {@link io.meridian.engine.keyspace.Departures#begin}; under the shared lock. */
     public Departure beginDeparture(int database, Layout from, Layout to, String target) {
-        return keys.beginDeparture(database, from, to, target);
+        return keys.departures().begin(database, from, to, target);
     }
 
     /** The index of the last entry that was applied wholly; 0 at first. */

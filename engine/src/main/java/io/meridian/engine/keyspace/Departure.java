@@ -213,6 +213,6 @@ public final class Departure {
 
     /** Ends it, whole or not: no more changes are noted. */
     public void close() {
-        keys.departed(this);
+        keys.departures().end(this);
     }
 }

@@ -40,7 +40,7 @@ public final class GroupKeys {
     private final NumberedKeys none;
     private final BesideKeys beside = new BesideKeys(memory, room::takes, effects);
     private final Residences residences = beside.residences();
-    private @Nullable Departure departure;
+    private final Departures departures = new Departures(this);
     private @Nullable NumberedKeys[][] databases = new @Nullable NumberedKeys[0][];
     private long version;
     private long aheadMillis;
@@ -152,9 +152,7 @@ public final class GroupKeys {
         effects.takeOver(earlier.effects);
         useClock.follow(earlier.useClock);
         removalCounts = earlier.removalCounts;
-        if (earlier.departure != null) {
-            earlier.departure.fail("this node's replica has received a copy");
-        }
+        earlier.departures.fail("this node's replica has received a copy");
     }
 
     /** What this group serves of a database where that is not all of it; else null. */
@@ -162,36 +160,9 @@ public final class GroupKeys {
         return residences.partial(database);
     }
 
-    /**
-     * Begins to read the keys that a layout gives to another group; under the shared lock. Ends any that was begun
-     * before.
-     */
-    public Departure beginDeparture(int database, Layout from, Layout to, String target) {
-        if (departure != null) {
-            departure.fail("another move has begun");
-            departed(departure);
-        }
-        Departure begun = new Departure(this, database, from, to, target);
-        departure = begun;
-        showDeparture(database);
-        return begun;
-    }
-
-    void departed(Departure ended) {
-        if (ended.equals(departure)) {
-            departure = null;
-            showDeparture(ended.database());
-        }
-    }
-
-    private void showDeparture(int database) {
-        for (int number = 0; database < databases.length && number < NUMBERS; number++) {
-            NumberedKeys keys = databases[database][number];
-            if (keys != null) {
-                keys.departure = departure;
-                keys.departingNumber = number;
-            }
-        }
+    /** Who reads keys on this node that are to leave the group. */
+    public Departures departures() {
+        return departures;
     }
 
     /** The effects of entries that clients of this node wait for. */
@@ -505,6 +476,11 @@ public final class GroupKeys {
                 new NumberedKeys(table, expiries, partEnds, common, new KeyUses(useClock, database), bytes));
     }
 
+    /** Whether a numbered database has an object of its own, and not the one that all share which never had keys. */
+    boolean has(int database, int number) {
+        return at(database, number) != none;
+    }
+
     NumberedKeys at(int database, int number) {
         if (database >= databases.length) {
             return none;
@@ -552,9 +528,7 @@ public final class GroupKeys {
         removals.emptied(database, number, version);
         effects.emptied(database, number);
         residences.emptied(database);
-        if (departure != null && departure.database() == database) {
-            departure.fail("a client has emptied or exchanged a numbered database");
-        }
+        departures.emptied(database);
     }
 
     /** Whether a key that is not there has not been there since the group had this version. */
@@ -599,8 +573,6 @@ public final class GroupKeys {
             }
         }
         databases[database][number] = keys;
-        if (departure != null && departure.database() == database) {
-            showDeparture(database);
-        }
+        departures.placed(database, number, keys);
     }
 }
