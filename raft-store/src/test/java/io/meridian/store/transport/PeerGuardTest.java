@@ -95,7 +95,7 @@ class PeerGuardTest {
 
         assertThat(self.problemWith(PeerIdentity.starting("guarded", "b", 2, PeerSecret.NONE, TestPeers.LEVELS)
                         .helloTo("a")))
-                .contains("node 'b' has other regions or nodes in its configuration than this one");
+                .contains("node 'b' has other regions or nodes in its configuration than this one, or other groups");
     }
 
     @Test
