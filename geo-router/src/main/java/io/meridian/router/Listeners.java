@@ -153,6 +153,11 @@ final class Listeners {
         });
     }
 
+    /** Disconnects the subscribers of a database of which messages were dropped; from any thread. */
+    void missedMessages(int database) {
+        lane.run(() -> cutOff(session -> session.database() == database));
+    }
+
     private void send(Effect effect) {
         switch (effect) {
             case Message message -> send(message, false);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
  * Keeps messages in their order across a move: those of a database's new group wait until this node has handed on the
@@ -26,7 +27,7 @@ final class MessageGate {
 
     private final Function<String, Optional<Replica>> replicas;
     private final Consumer<List<Effect>> listeners;
-    private final Runnable missed;
+    private final IntConsumer missed;
     private final long patienceMillis;
     // Both by database, and guarded by the monitor: the generation for which nothing waits any more, and what waits.
     private final Map<Integer, Long> passed = new HashMap<>();
@@ -35,19 +36,17 @@ final class MessageGate {
     private static final class Held {
         final List<Effect> messages = new ArrayList<>();
         long bytes;
-        // How many fences this node has yet to apply.
-        int awaited;
     }
 
     /**
      * @param replicas this node's, by group
-     * @param missed run where messages are dropped, because the old group takes longer than the patience, or they are
-     *     too many
+     * @param missed told of a database whose messages are dropped, because the old group takes longer than the
+     *     patience, or they are too many
      */
     MessageGate(
             Function<String, Optional<Replica>> replicas,
             Consumer<List<Effect>> listeners,
-            Runnable missed,
+            IntConsumer missed,
             long patienceMillis) {
         this.replicas = replicas;
         this.listeners = listeners;
@@ -102,31 +101,31 @@ final class MessageGate {
     }
 
     private void await(int database, Residence residence, List<Runnable> waits) {
-        Held waiting = new Held();
-        for (Layout.Fence fence : residence.layout().fences()) {
-            // A replica that applies nothing hands on no messages either.
-            replicas.apply(fence.group())
-                    .filter(other -> !fence.group().equals(residence.group()) && other.isLive())
-                    .filter(other -> other.floorOf(fence.incarnation(), fence.index()) > other.appliedIndex())
-                    .ifPresent(other -> {
-                        waiting.awaited++;
-                        held.put(database, waiting);
-                        waits.add(() -> {
-                            var _ = other.whenApplied(
-                                    fence.index(), patienceMillis, isApplied -> ended(database, waiting, isApplied));
-                        });
-                    });
+        Layout.Fence fence =
+                residence.layout().fenceOfGiverTo(residence.group()).orElse(null);
+        Replica giver = fence == null ? null : replicas.apply(fence.group()).orElse(null);
+        // A replica that applies nothing hands on no messages either, and has said so.
+        if (fence == null
+                || giver == null
+                || !giver.isLive()
+                || giver.floorOf(fence.incarnation(), fence.index()) <= giver.appliedIndex()) {
+            return;
         }
+        Held waiting = new Held();
+        held.put(database, waiting);
+        waits.add(() -> {
+            var _ = giver.whenApplied(fence.index(), patienceMillis, isApplied -> ended(database, waiting, isApplied));
+        });
     }
 
     private synchronized void ended(int database, Held waiting, boolean isApplied) {
-        if ((isApplied && --waiting.awaited > 0) || !held.remove(database, waiting)) {
+        if (!held.remove(database, waiting)) {
             return;
         }
         if (isApplied) {
             listeners.accept(waiting.messages);
         } else {
-            missed.run();
+            missed.accept(database);
         }
     }
 }

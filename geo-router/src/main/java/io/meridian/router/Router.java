@@ -181,13 +181,16 @@ public final class Router {
 
     private GroupRoute newRoute(Group group, Replica replica) {
         GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
-        Runnable missed = () -> lanes.values().forEach(lane -> lane.listeners().missed(route));
+
         MessageGate gate = new MessageGate(
                 name -> findRoute(name).map(GroupRoute::replica),
                 effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
-                missed,
+                database -> lanes.values().forEach(lane -> lane.listeners().missedMessages(database)),
                 requestTimeoutMillis());
-        replica.onEffects(effects -> gate.take(effects, replica.residences()), missed, interests);
+        replica.onEffects(
+                effects -> gate.take(effects, replica.residences()),
+                () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
+                interests);
         replica.onLeaderChange(() -> {
             route.leaderChanged();
             for (Lane lane : lanes.values()) {

@@ -8,6 +8,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.Audience.Channel;
 import java.util.EnumMap;
 import java.util.List;
@@ -61,9 +62,14 @@ final class Subscriptions implements Session.Subscribing {
         return names.values().stream().flatMap(NavigableSet::stream).anyMatch(Audience::isForEvents);
     }
 
-    /** Whether the session's messages are in this group's log. */
+    /**
+     * Whether the session's messages are in this group's log, or were before a move: this node may not have had the
+     * last ones.
+     */
     boolean isOf(GroupRoute route) {
-        return session.routing().newest().routes().contains(route);
+        Layout layout = session.routing().newest().layout();
+        return layout.has(route.name())
+                || layout.fences().stream().anyMatch(fence -> fence.group().equals(route.name()));
     }
 
     /** Whether these permissions allow all that the session has subscribed to. */

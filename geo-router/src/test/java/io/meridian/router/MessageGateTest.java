@@ -35,12 +35,14 @@ final class MessageGateTest {
     private final EngineReplica old = new EngineReplica("us/0", "here", applier);
     private final Layout layout = Layout.first("us/0")
             .moved(Bytes.EMPTY, "eu/0")
-            .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1));
+            .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1))
+            .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, old.appliedIndex() + 1));
     private final Map<Integer, Residence> residences =
             Map.of(0, new Residence("eu/0", layout, layout, Residence.Stage.SETTLED, 1, 0));
     private final BlockingQueue<Effect> heard = new LinkedBlockingQueue<>();
     private final Semaphore missed = new Semaphore(0);
-    private final MessageGate gate = new MessageGate(_ -> Optional.of(old), heard::addAll, missed::release, 60_000);
+    private final MessageGate gate =
+            new MessageGate(_ -> Optional.of(old), heard::addAll, _ -> missed.release(), 60_000);
 
     @AfterEach
     void close() {
@@ -82,6 +84,15 @@ final class MessageGateTest {
         assertThat(missed.availablePermits()).isOne();
         gate.take(List.of(message(0, "b")), residences);
         assertThat(heard).containsExactly(message(0, "b"));
+    }
+
+    @Test
+    void theGroupThatHasGivenKeysAwayWaitsForNobody() {
+        gate.take(
+                List.of(message(0, "a")),
+                Map.of(0, new Residence("us/0", layout, layout, Residence.Stage.SETTLED, 1, 0)));
+
+        assertThat(heard).containsExactly(message(0, "a"));
     }
 
     @Test

@@ -104,6 +104,15 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
     }
 
+    /** The fence of the group from which another has got keys by the last move; empty where it has got none by that. */
+    public Optional<Fence> fenceOfGiverTo(String group) {
+        int count = fences.size();
+        // A move adds that of its source, and then that of its target.
+        return count >= 2 && fences.getLast().group.equals(group)
+                ? Optional.of(fences.get(count - 2))
+                : Optional.empty();
+    }
+
     /** The group that has got keys since an earlier layout; empty where none has. */
     public Optional<String> receiverSince(Layout earlier) {
         return groups().stream().filter(group -> givesMore(group, earlier)).findFirst();
