@@ -144,7 +144,7 @@ public final class TopologyOrders {
                 promote(edit, node);
             } else {
                 boolean isShared = survey.topology().hasSeveralGroups(regionOf(node, survey.topology()));
-                edit.relieve(node, other -> isShared && survey.answers(other));
+                edit.relieve(node, other -> isShared && survey.mayVote(other));
             }
         });
     }
@@ -221,7 +221,7 @@ public final class TopologyOrders {
             requireKnown(request, survey.topology());
             for (Group group : survey.topology().groups()) {
                 if (named.groups().test(group) && !group.home().equals(to)) {
-                    edit.moveHome(group.id(), to, survey::answers);
+                    edit.moveHome(group.id(), to, survey::mayVote);
                     int voters = edit.now().group(group.id()).voters().size();
                     if (voters
                             < Math.min(

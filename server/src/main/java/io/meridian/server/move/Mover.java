@@ -198,7 +198,7 @@ public final class Mover implements AutoCloseable {
                 && residence.next().generation() > holding.generation()) {
             return Optional.of(() -> takeBack(database.id(), residence));
         }
-        return isUntidy(replica, database, holding) && isServed(database.id(), holding)
+        return isUntidy(replica, database, holding) && isServed(database.id(), holding, replica.group())
                 ? Optional.of(() -> tidy(replica, database.id(), holding))
                 : Optional.empty();
     }
@@ -219,9 +219,12 @@ public final class Mover implements AutoCloseable {
     /**
      * Whether each group of a layout shows here that it serves its keys. Nothing is swept on hearsay: it may be the
      * only copy.
+     *
+     * @param own the group that is to be tidied: it refuses by itself a layout whose keys it lacks
      */
-    private boolean isServed(int database, Layout layout) {
+    private boolean isServed(int database, Layout layout, String own) {
         return layout.groups().stream()
+                .filter(group -> !group.equals(own))
                 .allMatch(group -> store.replica(group)
                         .filter(Replica::isServing)
                         .map(replica -> replica.residences().get(database))

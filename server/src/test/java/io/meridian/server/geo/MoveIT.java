@@ -224,6 +224,24 @@ final class MoveIT {
         }
     }
 
+    /** So it is where the source is restored from before the move, and the target from after it. */
+    @Test
+    void aSourceThatHasHeardOfNoMoveGivesWay() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                        ClusterPlan.oneRegion(1).withGroups(2).with(PATIENT), folder);
+                Client client = cluster.client("us-1")) {
+            client.run("MSET gone:1 1 stays 1");
+            Layout first = Layout.first("us/0");
+            Errands errands = cluster.node("us-1").router().errands();
+
+            errands.run("us/1", 0, MoveCommands.line(Step.ADOPT, "us/1", 0, first));
+            errands.run("us/1", 0, MoveCommands.line(Step.EXPECT, "us/1", 1, first));
+            errands.run("us/1", 0, MoveCommands.line(Step.OPEN, "us/1", 2, first.moved(Bytes.of("gone:"), "us/1")));
+
+            Await.until("the old keys are gone", () -> client.run("KEYS *").equals("[stays]"));
+        }
+    }
+
     @Test
     void aLargeKeyThatKeepsChangingNeedsALongerPause() throws Exception {
         try (LocalCluster cluster =
