@@ -80,6 +80,16 @@
   </build>
 
   <profiles>
+    <!-- The tests mostly wait for programs. To deal them out Maven loads their classes, which an older JDK cannot. -->
+    <profile>
+      <id>two-test-processes</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
     <!-- Where modules are built side by side, this one waits for the distribution that the tests start. -->
     <profile>
       <id>side-by-side</id>

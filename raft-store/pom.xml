@@ -70,12 +70,12 @@
   <profiles>
     <!-- Most of these tests wait for elections and deadlines. To deal them out Maven loads their classes, which an older JDK cannot. -->
     <profile>
-      <id>two-test-processes</id>
+      <id>three-test-processes</id>
       <activation>
         <jdk>[25,)</jdk>
       </activation>
       <properties>
-        <forkCount>2</forkCount>
+        <forkCount>3</forkCount>
       </properties>
     </profile>
   </profiles>

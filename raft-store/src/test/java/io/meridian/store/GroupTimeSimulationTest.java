@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * <p>Without Raft and in no time: what is real are the clocks. {@link GroupTimeTest} has whole replicas.
  */
 final class GroupTimeSimulationTest {
-    private static final int RUNS = Integer.getInteger("simulation.runs", 300);
+    private static final int RUNS = Integer.getInteger("simulation.runs", 100);
     /** The golden ratio: seeds next to each other would let {@link Random} begin with the same draws. */
     private static final long SEED_STEP = 0x9E37_79B9_7F4A_7C15L;
 

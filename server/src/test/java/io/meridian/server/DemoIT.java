@@ -93,7 +93,9 @@ final class DemoIT {
 
     @Test
     void aSignalEndsTheCheckBeforeItsEnd() throws Exception {
-        try (ServerProcess check = ServerProcess.start(List.of(LAUNCHER, "demo", "--check"), Map.of())) {
+        List<String> command =
+                List.of(LAUNCHER, "demo", "--check", "--regions=us-east,eu-west", "--nodes-per-region=1");
+        try (ServerProcess check = ServerProcess.start(command, Map.of())) {
             check.awaitLine(line -> line.contains("Latencies"));
             check.terminate();
 
