@@ -207,13 +207,18 @@ public final class Permissions {
     /** The option of a line that has it read keys which no argument names; empty for none. */
     public static Optional<String> optionThatReadsAll(Spec spec, Args args) {
         if (spec.has(Flag.FOLLOWS_PATTERNS)) {
-            for (int i = 2; i + 1 < args.count(); i++) {
-                boolean isBy = args.isWord(i, "BY") && args.textAt(i + 1).contains("*");
-                if (isBy || args.isWord(i, "GET")) {
-                    return Optional.of(isBy ? "BY" : "GET");
-                }
-                if (args.isWord(i, "BY") || args.isWord(i, "STORE")) {
-                    i++; // its argument is no option, whatever it is called
+            Words words = new Words(args, 2);
+            while (words.hasNext()) {
+                if (words.take("GET", 1)) {
+                    return Optional.of("GET");
+                } else if (words.take("BY", 1)) {
+                    if (words.next().toString().contains("*")) {
+                        return Optional.of("BY");
+                    }
+                } else {
+                    // The word behind STORE is no option, whatever it is called.
+                    var _ = words.take("STORE");
+                    words.skip(1);
                 }
             }
         }

@@ -53,6 +53,16 @@ public final class Words {
         return args.longAt(indexOfNext(), otherwise);
     }
 
+    /** Passes over so many words, or over all where fewer are left. */
+    public void skip(int count) {
+        next += Math.min(count, left());
+    }
+
+    /** Where the next word stands in the line. */
+    public int index() {
+        return next;
+    }
+
     /** How many words are left. */
     public int left() {
         return args.count() - next;

@@ -38,17 +38,17 @@ final class BitField {
 
     /** What a line does with its key; one whose steps cannot be told apart may write (db.c, bitfieldGetKeys). */
     static Set<KeyFlag> keyFlags(Args args) {
-        int at = 2;
-        while (at < args.count()) {
-            if (args.isWord(at, "GET")) {
-                at += 3;
-            } else if (args.isWord(at, "OVERFLOW")) {
-                at += 2;
+        Words words = new Words(args, 2);
+        while (words.hasNext()) {
+            if (words.take("GET", 2)) {
+                words.skip(2);
+            } else if (words.take("OVERFLOW", 1)) {
+                words.skip(1);
             } else {
                 return WRITES;
             }
         }
-        return at == args.count() ? READS : WRITES;
+        return READS;
     }
 
     /** What to do with a number that a field is too small for. */

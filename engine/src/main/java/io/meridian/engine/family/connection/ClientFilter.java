@@ -7,6 +7,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Session;
+import io.meridian.engine.command.Words;
 import java.util.Locale;
 import java.util.function.Predicate;
 
@@ -31,53 +32,53 @@ final class ClientFilter {
     /** Parses pairs of filter and value from an index on. */
     static ClientFilter parse(Args args, int from) {
         ClientFilter filter = new ClientFilter();
-        for (int i = from; i < args.count(); i += 2) {
-            if (i + 1 == args.count()) {
-                throw Errors.syntax();
-            }
-            filter.and(args.textAt(i).toUpperCase(Locale.ROOT), args, i + 1);
+        Words words = new Words(args, from);
+        while (words.hasNext()) {
+            filter.take(words);
         }
         return filter;
     }
 
-    private void and(String name, Args args, int valueAt) {
-        String value = args.textAt(valueAt);
-        switch (name) {
-            case "ID" -> {
-                long id = positive(args, valueAt, BAD_ID, BAD_ID);
-                accepted = accepted.and(session -> session.client().id() == id);
-            }
-            case "TYPE" -> accepted = accepted.and(Kind.of(args.bytesAt(valueAt))::includes);
-            case "ADDR" ->
-                accepted = accepted.and(
-                        session -> session.client().caller().address().equals(value));
-            case "LADDR" ->
-                accepted = accepted.and(
-                        session -> session.client().caller().localAddress().equals(value));
-            case "USER" ->
-                accepted = accepted.and(session -> session.login().user().equals(value));
-            case "MAXAGE" -> {
-                long age = positive(args, valueAt, BAD_AGE, new Reply.Failure("ERR maxage should be greater than 0"));
-                accepted = accepted.and(session -> session.client().caller().ageSeconds() >= age);
-            }
-            case "SKIPME" -> sparesCaller = yes(args, valueAt);
-            default -> throw Errors.syntax();
+    private void take(Words words) {
+        if (words.take("ID", 1)) {
+            long id = positive(words, BAD_ID, BAD_ID);
+            accepted = accepted.and(session -> session.client().id() == id);
+        } else if (words.take("TYPE", 1)) {
+            accepted = accepted.and(Kind.of(words.next())::includes);
+        } else if (words.take("ADDR", 1)) {
+            String address = words.next().toString();
+            accepted =
+                    accepted.and(session -> session.client().caller().address().equals(address));
+        } else if (words.take("LADDR", 1)) {
+            String address = words.next().toString();
+            accepted = accepted.and(
+                    session -> session.client().caller().localAddress().equals(address));
+        } else if (words.take("USER", 1)) {
+            String user = words.next().toString();
+            accepted = accepted.and(session -> session.login().user().equals(user));
+        } else if (words.take("MAXAGE", 1)) {
+            long age = positive(words, BAD_AGE, new Reply.Failure("ERR maxage should be greater than 0"));
+            accepted = accepted.and(session -> session.client().caller().ageSeconds() >= age);
+        } else if (words.take("SKIPME", 1)) {
+            sparesCaller = yes(words);
+        } else {
+            throw Errors.syntax();
         }
     }
 
-    private static long positive(Args args, int at, Reply.Failure noNumber, Reply.Failure tooSmall) {
-        long number = args.longAt(at, noNumber);
+    private static long positive(Words words, Reply.Failure noNumber, Reply.Failure tooSmall) {
+        long number = words.nextLong(noNumber);
         if (number <= 0) {
             throw new CommandException(tooSmall);
         }
         return number;
     }
 
-    private static boolean yes(Args args, int at) {
-        if (args.isWord(at, "YES")) {
+    private static boolean yes(Words words) {
+        if (words.take("YES")) {
             return true;
         }
-        if (args.isWord(at, "NO")) {
+        if (words.take("NO")) {
             return false;
         }
         throw Errors.syntax();

@@ -20,6 +20,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.command.Words;
 import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.keyspace.KeyEvent;
 import io.meridian.engine.keyspace.Keyspace;
@@ -52,13 +53,17 @@ public final class SortCommands {
     /** Finds the key behind the last STORE, if that is none of another option's words (db.c, sortGetKeys). */
     private static void findTarget(Args args, IntConsumer keyAt) {
         int target = 0;
-        for (int i = 2; i < args.count(); i++) {
-            if (args.isWord(i, "LIMIT")) {
-                i += 2;
-            } else if (args.isWord(i, "BY") || args.isWord(i, "GET")) {
-                i++;
-            } else if (args.isWord(i, "STORE") && i + 1 < args.count()) {
-                target = ++i;
+        Words words = new Words(args, 2);
+        while (words.hasNext()) {
+            if (words.take("LIMIT")) {
+                words.skip(2);
+            } else if (words.take("BY") || words.take("GET")) {
+                words.skip(1);
+            } else if (words.take("STORE", 1)) {
+                target = words.index();
+                words.skip(1);
+            } else {
+                words.skip(1);
             }
         }
         if (target > 0) {

@@ -69,10 +69,12 @@ public final class GeoCommands {
     /** Finds the last target, which is the one that counts, whichever of the two words stands before it. */
     private static void findTarget(Args args, int from, IntConsumer keyAt) {
         int target = 0;
-        for (int i = from; i + 1 < args.count(); i++) {
-            if (args.isWord(i, "STORE") || args.isWord(i, "STOREDIST")) {
-                target = ++i;
+        Words words = new Words(args, from);
+        while (words.hasNext()) {
+            if (words.take("STORE", 1) || words.take("STOREDIST", 1)) {
+                target = words.index();
             }
+            words.skip(1);
         }
         if (target > 0) {
             keyAt.accept(target);
@@ -84,7 +86,6 @@ public final class GeoCommands {
         Words words = new Words(args, 2);
         boolean onlyNew = false;
         boolean onlyOld = false;
-        int at = 2;
         while (words.hasNext()) {
             boolean isNx = words.take("NX");
             boolean isXx = !isNx && words.take("XX");
@@ -93,19 +94,18 @@ public final class GeoCommands {
             }
             onlyNew |= isNx;
             onlyOld |= isXx;
-            at++;
         }
-        if ((args.count() - at) % 3 != 0 || (onlyNew && onlyOld)) {
+        if (words.left() % 3 != 0 || (onlyNew && onlyOld)) {
             throw Errors.syntax();
         }
         List<Bytes> line = new ArrayList<>(args.count());
-        for (int i = 0; i < at; i++) {
+        for (int i = 0; i < words.index(); i++) {
             line.add(args.bytesAt(i));
         }
-        for (int i = at; i < args.count(); i += 3) {
-            Place place = Place.parse(args.bytesAt(i), args.bytesAt(i + 1));
+        while (words.hasNext()) {
+            Place place = Place.parse(words.next(), words.next());
             line.add(Numbers.format(place.score()));
-            line.add(args.bytesAt(i + 2));
+            line.add(words.next());
         }
         return Additions.add(Args.of(line));
     }

@@ -67,7 +67,11 @@ final class Documents {
 
     /** The path at an index; the root as a legacy path where there is no such word. */
     static JsonPath path(Args args, int index) {
-        return index < args.count() ? PATHS.of(args.bytesAt(index)) : JsonPath.ROOT;
+        return index < args.count() ? path(args.bytesAt(index)) : JsonPath.ROOT;
+    }
+
+    static JsonPath path(Bytes word) {
+        return PATHS.of(word);
     }
 
     static long integer(Args args, int index) {

@@ -10,11 +10,13 @@ import static io.meridian.engine.command.KeySpec.keys;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Help;
+import io.meridian.engine.command.Words;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.value.Value;
 import java.util.ArrayList;
@@ -49,25 +51,20 @@ public final class JsonReads {
         Bytes newline = Bytes.EMPTY;
         Bytes space = Bytes.EMPTY;
         List<JsonPath> paths = new ArrayList<>();
-        int next = 2;
-        while (next < args.count()) {
-            boolean isOption = true;
-            if (args.isWord(next, "INDENT")) {
-                indent = option(args, next);
-            } else if (args.isWord(next, "NEWLINE")) {
-                newline = option(args, next);
-            } else if (args.isWord(next, "SPACE")) {
-                space = option(args, next);
-            } else if (args.isWord(next, "FORMAT")) {
+        Words words = new Words(args, 2);
+        while (words.hasNext()) {
+            if (words.take("INDENT")) {
+                indent = option(words);
+            } else if (words.take("NEWLINE")) {
+                newline = option(words);
+            } else if (words.take("SPACE")) {
+                space = option(words);
+            } else if (words.take("FORMAT")) {
                 throw new CommandException(NO_FORMAT);
-            } else {
-                isOption = false;
+            } else if (!words.take("NOESCAPE")) {
                 // NOESCAPE is taken and without effect, as in RedisJSON: characters beyond ASCII are never escaped.
-                if (!args.isWord(next, "NOESCAPE")) {
-                    paths.add(Documents.path(args, next));
-                }
+                paths.add(Documents.path(words.next()));
             }
-            next += isOption ? 2 : 1;
         }
         if (paths.isEmpty()) {
             paths.add(JsonPath.ROOT);
@@ -78,9 +75,11 @@ public final class JsonReads {
                 .orElse(Reply.NIL);
     }
 
-    private static Bytes option(Args args, int index) {
-        Documents.checkCount(args, index + 2, Integer.MAX_VALUE, "JSON.GET");
-        return Documents.text(args, index + 1);
+    private static Bytes option(Words words) {
+        if (!words.hasNext()) {
+            throw new CommandException(Errors.wrongArity("JSON.GET"));
+        }
+        return Documents.checked(words.next());
     }
 
     /** One value for a legacy path, an array for another; for several paths an object of these by path. */

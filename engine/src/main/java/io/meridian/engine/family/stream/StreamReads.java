@@ -47,13 +47,16 @@ final class StreamReads {
 
     /** Finds the keys of a line, whatever the group and the consumer are called. */
     static void findKeys(Args args, IntConsumer keyAt) {
-        int at = 1;
-        while (at < args.count() && !args.isWord(at, "STREAMS")) {
-            at += args.isWord(at, "GROUP") ? 3 : args.isWord(at, "NOACK") ? 1 : 2;
+        Words words = new Words(args, 1);
+        while (words.hasNext() && !words.take("STREAMS")) {
+            if (!words.take("NOACK")) {
+                // GROUP has two words behind it, any other option one.
+                var _ = words.take("GROUP");
+                words.skip(2);
+            }
         }
-        int keys = (args.count() - at - 1) / 2;
-        for (int i = 1; i <= keys; i++) {
-            keyAt.accept(at + i);
+        for (int i = 0; i < words.left() / 2; i++) {
+            keyAt.accept(words.index() + i);
         }
     }
 

@@ -40,11 +40,8 @@ public final class Additions {
         this.key = args.bytesAt(1);
         this.increments = increments;
         Words words = new Words(args, 2);
-        int at = 2;
-        while (takeOption(words)) {
-            at++;
-        }
-        int left = args.count() - at;
+        while (takeOption(words)) {}
+        int left = words.left();
         if (left == 0 || left % 2 != 0) {
             throw Errors.syntax();
         }
@@ -57,9 +54,9 @@ public final class Additions {
         if (this.increments && left > 2) {
             throw new CommandException(ONE_INCREMENT);
         }
-        for (int i = at; i < args.count(); i += 2) {
-            scores.add(Numbers.asDouble(args.bytesAt(i)).orElseThrow(() -> new CommandException(Errors.NOT_A_FLOAT)));
-            members.add(args.bytesAt(i + 1));
+        while (words.hasNext()) {
+            scores.add(Numbers.asDouble(words.next()).orElseThrow(() -> new CommandException(Errors.NOT_A_FLOAT)));
+            members.add(words.next());
         }
     }
 
