@@ -28,7 +28,7 @@ public final class Errors {
             FailureKind.UNKNOWN.failure("the command has run, but its reply is not kept any more");
 
     public static final Reply.Failure OUT_OF_MEMORY =
-            new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
+            FailureKind.OOM.failure("command not allowed when used memory > 'maxmemory'.");
 
     public static final Reply.Failure TOO_MANY_CLIENTS = new Reply.Failure("ERR max number of clients reached");
     public static final Reply.Failure NOT_POSITIVE = new Reply.Failure("ERR value is out of range, must be positive");
@@ -46,7 +46,7 @@ public final class Errors {
 
     /** The answer to what would need several groups at once. */
     public static final Reply.Failure CROSS_REGION =
-            new Reply.Failure("CROSSREGION Keys in request don't have the same home");
+            FailureKind.CROSSREGION.failure("Keys in request don't have the same home");
 
     private Errors() {}
 

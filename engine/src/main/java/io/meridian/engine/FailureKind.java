@@ -26,6 +26,10 @@ public enum FailureKind {
     MISCONF("MISCONF "),
     /** There was too much else to do, or to answer, at once. */
     BUSY("BUSY "),
+    /** There is no room for what a command would add. */
+    OOM("OOM "),
+    /** A command needs keys that several groups serve. */
+    CROSSREGION("CROSSREGION "),
     /** A command takes more bytes than allowed; the detail tells both sizes. */
     REQUEST_TOO_LARGE("ERR max request size exceeded. Limit: "),
     /** A read's reply takes more bytes than allowed; the detail tells both sizes. */
@@ -53,6 +57,25 @@ public enum FailureKind {
     /** The words that a line of this kind begins with, for one that goes on with bytes that are no text. */
     public String beginning() {
         return beginning;
+    }
+
+    /** Whether a write that has such an answer was applied all the same, or may have been. */
+    public boolean mayBeApplied() {
+        return switch (this) {
+            case APPLIED, UNKNOWN -> true;
+            case WRONGTYPE,
+                    CLUSTERDOWN,
+                    LOADING,
+                    TRYAGAIN,
+                    MISCONF,
+                    BUSY,
+                    OOM,
+                    CROSSREGION,
+                    REQUEST_TOO_LARGE,
+                    REPLY_TOO_LARGE,
+                    NO_SUCH_COMMAND,
+                    OTHER -> false;
+        };
     }
 
     static FailureKind of(Bytes line) {

@@ -174,7 +174,7 @@ final class BlockedWrite extends Blocked {
                 || (reply instanceof Reply.Failure failure
                         && switch (cause) {
                             case AT_ONCE -> hasTried && !wasRefused && failure.kind() == FailureKind.WRONGTYPE;
-                            case EXPECTED -> !RouterErrors.mayBeApplied(failure);
+                            case EXPECTED -> !failure.kind().mayBeApplied();
                             case ARRIVED -> failure.kind() == FailureKind.WRONGTYPE;
                         });
     }

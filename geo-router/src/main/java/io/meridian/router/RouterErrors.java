@@ -65,28 +65,13 @@ final class RouterErrors {
                             UNKNOWN,
                             MISCONF,
                             BUSY,
+                            OOM,
+                            CROSSREGION,
                             REQUEST_TOO_LARGE,
                             REPLY_TOO_LARGE,
                             NO_SUCH_COMMAND,
                             OTHER -> false;
                 };
-    }
-
-    /** Whether a write that has this answer was applied all the same, or may have been. */
-    static boolean mayBeApplied(Reply.Failure failure) {
-        return switch (failure.kind()) {
-            case APPLIED, UNKNOWN -> true;
-            case WRONGTYPE,
-                    CLUSTERDOWN,
-                    LOADING,
-                    TRYAGAIN,
-                    MISCONF,
-                    BUSY,
-                    REQUEST_TOO_LARGE,
-                    REPLY_TOO_LARGE,
-                    NO_SUCH_COMMAND,
-                    OTHER -> false;
-        };
     }
 
     /** The error for a command beyond those of a day, in Upstash's words; it was not run. */

@@ -149,8 +149,10 @@ final class Scatter {
         if (failures.isEmpty()) {
             return Optional.empty();
         }
-        Reply.Failure worst =
-                failures.stream().filter(RouterErrors::mayBeApplied).findFirst().orElse(failures.getFirst());
+        Reply.Failure worst = failures.stream()
+                .filter(failure -> failure.kind().mayBeApplied())
+                .findFirst()
+                .orElse(failures.getFirst());
         if (command instanceof Command.Read || failures.size() == replies.size()) {
             return Optional.of(worst);
         }

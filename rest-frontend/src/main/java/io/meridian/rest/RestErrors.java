@@ -115,7 +115,8 @@ final class RestErrors {
             // Upstash has the same words for a large reply as for a large request.
             case REPLY_TOO_LARGE, REQUEST_TOO_LARGE -> withSizePage(failure.detail());
             case NO_SUCH_COMMAND -> notAvailable(failure);
-            case WRONGTYPE, APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, BUSY, OTHER -> failure;
+            case WRONGTYPE, APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, BUSY, OOM, CROSSREGION, OTHER ->
+                failure;
         };
     }
 
@@ -155,7 +156,7 @@ final class RestErrors {
         return switch (failure.kind()) {
             case CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, UNKNOWN -> HttpResponseStatus.SERVICE_UNAVAILABLE;
             case BUSY -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            case APPLIED, WRONGTYPE, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND, OTHER ->
+            case APPLIED, WRONGTYPE, OOM, CROSSREGION, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND, OTHER ->
                 HttpResponseStatus.BAD_REQUEST;
         };
     }

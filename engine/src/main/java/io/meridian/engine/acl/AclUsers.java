@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -34,7 +35,7 @@ public final class AclUsers {
 
     private static final long BYTES_MAX = 16L << 20;
     private static final Reply.Failure FULL =
-            new Reply.Failure("OOM the users of this database take more than 16 MiB: ACL DELUSER removes some");
+            FailureKind.OOM.failure("the users of this database take more than 16 MiB: ACL DELUSER removes some");
 
     // By name; empty for a removed user, which hides the configuration's user of that name.
     private final NavigableMap<Bytes, Optional<AclUser>> changed = new TreeMap<>();

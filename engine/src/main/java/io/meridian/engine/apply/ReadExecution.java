@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
@@ -41,7 +42,7 @@ public class ReadExecution implements Execution {
 
     private static final Reply.Failure NOT_IMPORTED = new Reply.Failure("ERR an import takes no such command");
     private static final Reply.Failure ELSEWHERE =
-            new Reply.Failure("CROSSREGION Script attempted to access keys that have another home");
+            FailureKind.CROSSREGION.failure("Script attempted to access keys that have another home");
     private static final String WITH_ONLY_KEYS = " in Lua scripts when 'allow-key-locking' flag is set";
 
     /** About how many bytes a small key and its value take beside their own. */

@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.value.HeapBytes;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class FunctionLibraries {
     private static final int FLAG_BYTES = 64;
 
     /** The error where the libraries of a database would take too much. */
-    public static final Reply.Failure FULL = new Reply.Failure("OOM the libraries of this database take more than"
+    public static final Reply.Failure FULL = FailureKind.OOM.failure("the libraries of this database take more than"
             + " 16 MiB, or too long to load: FUNCTION DELETE removes one");
 
     /**

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.value.HeapBytes;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ public final class ScriptTexts {
     /** How many bytes a script takes beside its text: for its digest, and its place among the others. */
     private static final int BYTES_BESIDE = 144;
 
-    private static final Reply.Failure FULL = new Reply.Failure(
-            "OOM the loaded scripts of this database take more than 16 MiB: SCRIPT FLUSH forgets all of them");
+    private static final Reply.Failure FULL = FailureKind.OOM.failure(
+            "the loaded scripts of this database take more than 16 MiB: SCRIPT FLUSH forgets all of them");
 
     /** The scripts of a database that has none: never changed. */
     static final ScriptTexts NONE = new ScriptTexts(new MemoryAccount(), _ -> {});

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.engine.Reply;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +42,7 @@ final class DemoClient implements Closeable {
 
         /** Whether it is certain that the command was not applied. */
         boolean isNotApplied() {
-            return !String.valueOf(getMessage()).startsWith("UNKNOWN");
+            return !new Reply.Failure(String.valueOf(getMessage())).kind().mayBeApplied();
         }
     }
 

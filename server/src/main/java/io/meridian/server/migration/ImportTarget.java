@@ -272,8 +272,8 @@ final class ImportTarget implements AutoCloseable {
         return switch (failure.kind()) {
             case APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, BUSY -> true;
             // What an entry may take is shared with other clients, and a cache makes room for the next try.
-            case OTHER -> failure.code().equals("OOM");
-            case WRONGTYPE, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND -> false;
+            case OOM -> true;
+            case WRONGTYPE, CROSSREGION, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND, OTHER -> false;
         };
     }
 
