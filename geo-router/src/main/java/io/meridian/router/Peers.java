@@ -25,6 +25,9 @@ public interface Peers {
         return false;
     }
 
+    /** Notes that a node has come to lead a group: the next request tries it, however often it was not reached. */
+    default void leads(String node) {}
+
     /** Has a read run by the replica of another node: the leader. */
     void read(String node, ForwardedRead read, Replica.ReadCompletion completion);
 

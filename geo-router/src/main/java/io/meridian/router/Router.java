@@ -193,6 +193,7 @@ public final class Router {
                 interests);
         replica.onLeaderChange(() -> {
             route.leaderChanged();
+            replica.leader().ifPresent(peers::leads);
             for (Lane lane : lanes.values()) {
                 lane.run(() -> lane.leaderChanged(route));
             }

@@ -68,6 +68,21 @@ class OutboxOrderTest {
         assertThat(peers.sent).containsExactly("us-1: 1 attempt 0", "us-2: 1 attempt 1", "us-2: 2 attempt 1");
     }
 
+    /** The way there may pause, because that node was down a moment ago. */
+    @Test
+    void theWayToANewLeaderIsOpenedBeforeAnythingIsSentThere() {
+        replica.follow("us-1");
+        write("1");
+        time.settle();
+
+        replica.follow("us-2");
+        assertThat(peers.leaders).containsExactly("us-1", "us-2");
+        assertThat(peers.sent).hasSize(1);
+        time.settle();
+
+        assertThat(peers.sent).endsWith("us-2: 1 attempt 1");
+    }
+
     /** Each of two bundles that failed had the other voter asked at once, and that without end. */
     @Test
     void whoReachesNobodyAsksAgainAfterAPause() {
@@ -367,8 +382,14 @@ class OutboxOrderTest {
     private static final class SentBundles extends NoPeers {
         private final List<String> sent = new ArrayList<>();
         private final List<ForwardCompletion> completions = new ArrayList<>();
+        private final List<String> leaders = new ArrayList<>();
         private boolean isBroken;
         private boolean isConnecting;
+
+        @Override
+        public void leads(String node) {
+            leaders.add(node);
+        }
 
         @Override
         public boolean takeBack(String node, String group, Bundle bundle) {

@@ -104,13 +104,21 @@ public final class ForwardClient implements Peers, AutoCloseable {
         return () -> link.endTurn(id);
     }
 
+    @Override
+    public void leads(String node) {
+        ForwardLink link = links.get(node);
+        if (link != null) {
+            link.endPause();
+        }
+    }
+
     /** How many bytes are under way to a node: requests without an answer yet. */
     long underWayBytes(String node) {
         return link(node).underWayBytes();
     }
 
     private ForwardLink link(String node) {
-        return links.computeIfAbsent(node, name -> new ForwardLink(name, channels.apply(name)));
+        return links.computeIfAbsent(node, name -> new ForwardLink(name, channels.apply(name), System::nanoTime));
     }
 
     private void sweep() {

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * The stream to one node: opened when something is to be sent, broken by its end, opened anew by the next request.
  *
  * <p>Nothing is sent before the other node has welcomed the stream; what waits until then was surely not applied when
- * the stream breaks first.
+ * the stream breaks first. Requests are refused for a pause after each break: a new stream to a node that is down or
+ * refuses this one is a new connection, with its handshake.
  */
 final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
@@ -43,7 +45,10 @@ final class ForwardLink {
      */
     private static final long BYTES_MAX = 256L << 20;
 
-    private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The pause after a stream has broken; each stream that is then not welcomed doubles it. */
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The longest pause: clients may wait so much longer for a leader that can be reached again after a cut. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     /**
      * How long a stream waits for its welcome. A node that hangs has its kernel accept connections, and says nothing.
      */
@@ -51,6 +56,7 @@ final class ForwardLink {
 
     private final String node;
     private final Channel channel;
+    private final LongSupplier clock;
     private final Object lock = new Object();
     // Requests without an answer, in the order of sending, so that the oldest is found first.
     private final Map<Long, Call> calls = new LinkedHashMap<>();
@@ -61,11 +67,16 @@ final class ForwardLink {
     private long bytes;
     // The reason why the stream broke last, until one is welcomed again.
     private String lastReason = "";
-    private long brokenNanos = System.nanoTime() - REOPEN_NANOS;
+    private long brokenNanos;
+    // How long no stream is opened after the last one broke; 0 before the first, and once one is welcomed.
+    private long pauseNanos;
 
-    ForwardLink(String node, Channel channel) {
+    /** @param clock monotonic, in nanoseconds */
+    ForwardLink(String node, Channel channel, LongSupplier clock) {
         this.node = node;
         this.channel = channel;
+        this.clock = clock;
+        this.brokenNanos = clock.getAsLong();
     }
 
     /** A request that waits for its answer. */
@@ -209,7 +220,7 @@ final class ForwardLink {
             call.bytes = numbered.getSerializedSize();
             refusal = refusalOf(call);
             if (refusal.isEmpty()) {
-                call.sentNanos = System.nanoTime();
+                call.sentNanos = clock.getAsLong();
                 bytes += call.bytes;
                 calls.put(nextId, call);
                 hand(numbered, call);
@@ -237,6 +248,13 @@ final class ForwardLink {
                 }
             }
             return false;
+        }
+    }
+
+    /** Ends the pause, and has the next one be the shortest. */
+    void endPause() {
+        synchronized (lock) {
+            pauseNanos = 0;
         }
     }
 
@@ -277,8 +295,8 @@ final class ForwardLink {
         if (bytes > 0 && bytes + call.bytes > BYTES_MAX) {
             return "too much is under way to " + node;
         }
-        if (stream == null && System.nanoTime() - brokenNanos < REOPEN_NANOS) {
-            return "the stream to " + node + " is broken";
+        if (stream == null && clock.getAsLong() - brokenNanos < pauseNanos) {
+            return "the stream to " + node + " is broken: " + lastReason;
         }
         return "";
     }
@@ -306,12 +324,11 @@ final class ForwardLink {
 
     /** One life of the stream. */
     private final class Stream implements StreamObserver<ForwardReply> {
-        private final long openedNanos = System.nanoTime();
+        private final long openedNanos = clock.getAsLong();
         private @Nullable StreamObserver<ForwardRequest> requests;
         private boolean welcomed;
 
         void open() {
-
             requests = ClientCalls.asyncBidiStreamingCall(
                     channel.newCall(ForwardingGrpc.getExchangeMethod(), CallOptions.DEFAULT), this);
         }
@@ -369,6 +386,7 @@ final class ForwardLink {
                     return;
                 }
                 welcomed = true;
+                pauseNanos = 0;
                 lastReason = "";
                 for (ForwardRequest request : waiting) {
                     Call call = calls.get(request.getId());
@@ -401,7 +419,8 @@ final class ForwardLink {
                 return;
             }
             stream = null;
-            brokenNanos = System.nanoTime();
+            brokenNanos = clock.getAsLong();
+            pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
             isNews = !reason.equals(lastReason);
             lastReason = reason;
             lost = new ArrayList<>(calls.values());
@@ -424,7 +443,7 @@ final class ForwardLink {
         Stream silent;
         synchronized (lock) {
             silent = stream;
-            if (silent == null || silent.welcomed || System.nanoTime() - silent.openedNanos < WELCOME_NANOS) {
+            if (silent == null || silent.welcomed || clock.getAsLong() - silent.openedNanos < WELCOME_NANOS) {
                 return;
             }
         }

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.meridian.proto.ForwardReply;
+import io.meridian.proto.ForwardRequest;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** How soon a link opens a stream again, by a clock that the test moves. */
+class ForwardLinkTest {
+    private final List<Opened<?, ?>> streams = new ArrayList<>();
+    private long nowMillis;
+    private final ForwardLink link =
+            new ForwardLink("us-1", new Streams(), () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
+
+    @Test
+    void aNodeThatRefusesIsTriedEverMoreRarelyUpToABound() {
+        assertThat(pausesOfRefusals(8)).containsExactly(0L, 50L, 100L, 200L, 400L, 500L, 500L, 500L);
+    }
+
+    @Test
+    void afterAWelcomeThePauseIsTheShortestAgain() {
+        var _ = pausesOfRefusals(8);
+        var _ = millisUntilOpened();
+
+        streams.getLast().welcome();
+        streams.getLast().end();
+
+        assertThat(pausesOfRefusals(2)).containsExactly(50L, 100L);
+    }
+
+    @Test
+    void aPauseThatIsEndedHoldsNothingUp() {
+        var _ = pausesOfRefusals(8);
+
+        link.endPause();
+
+        assertThat(pausesOfRefusals(2)).containsExactly(0L, 50L);
+    }
+
+    /** Refuses so many streams, and gives the pause before each. */
+    private List<Long> pausesOfRefusals(int count) {
+        List<Long> pauses = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            pauses.add(millisUntilOpened());
+            streams.getLast().end();
+        }
+        return pauses;
+    }
+
+    /** Sends a request each millisecond until one opens a stream. */
+    private long millisUntilOpened() {
+        int before = streams.size();
+        for (long waited = 0; waited < 10_000; waited++, nowMillis++) {
+            var _ = link.send(ForwardRequest.newBuilder(), new ForwardLink.AppliedCall(() -> {}, () -> {}));
+            if (streams.size() > before) {
+                return waited;
+            }
+        }
+        throw new AssertionError("no stream was opened");
+    }
+
+    private final class Streams extends Channel {
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            Opened<Q, R> stream = new Opened<>(method);
+            streams.add(stream);
+            return stream;
+        }
+
+        @Override
+        public String authority() {
+            return "us-1";
+        }
+    }
+
+    /** A stream on which the other node does what the test says. */
+    private static final class Opened<Q, R> extends ClientCall<Q, R> {
+        private final MethodDescriptor<Q, R> method;
+        private Listener<R> listener = new Listener<>() {};
+
+        Opened(MethodDescriptor<Q, R> method) {
+            this.method = method;
+        }
+
+        void welcome() {
+            InputStream bytes = ForwardReply.getDefaultInstance().toByteString().newInput();
+            listener.onMessage(method.parseResponse(bytes));
+        }
+
+        void end() {
+            listener.onClose(Status.UNAVAILABLE, new Metadata());
+        }
+
+        @Override
+        public void start(Listener<R> told, Metadata headers) {
+            listener = told;
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void cancel(@Nullable String message, @Nullable Throwable cause) {}
+
+        @Override
+        public void halfClose() {}
+
+        @Override
+        public void sendMessage(Q message) {}
+    }
+}
