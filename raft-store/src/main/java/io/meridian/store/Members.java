@@ -217,6 +217,12 @@ public final class Members {
             var _ = raft.restart(() -> folder.enterEpoch(epoch.getNumber(), term));
         } else if (last.getIndex() == 0 || Epochs.has(epoch, last.getTerm(), last.getIndex())) {
             folder.enterEpoch(epoch.getNumber(), 0);
+            if (last.getIndex() > 0) {
+                LOG.info(
+                        "group {} was failed over, and has all that this node has of it, up to entry {}: nothing is set aside",
+                        replica.group(),
+                        last.getIndex());
+            }
         } else {
             hasParted = true;
         }

@@ -9,6 +9,7 @@ import io.meridian.server.tls.Authority;
 import io.meridian.store.files.FileTrouble;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,13 +60,18 @@ final class CertsCommand implements Callable<Integer> {
         NodeHosts nodes = option.hosts();
         Path folder = chosen != null ? chosen.toAbsolutePath() : option.certificatesFolder();
         PrintWriter out = spec.commandLine().getOut();
+        boolean hadAuthority = Files.exists(Authority.certificateIn(folder));
+        boolean isAnyRenewed = false;
         try {
             Authority authority = Authority.in(folder, nodes.cluster());
             List<String> common = authority.commonHosts(hosts);
             for (Map.Entry<String, Set<String>> node : nodes.ofNodes().entrySet()) {
                 Set<String> names = reached(node.getValue(), common);
+                boolean isRenewed = hadAuthority && Files.exists(folder.resolve(node.getKey() + ".pem"));
+                isAnyRenewed |= isRenewed;
                 authority.certify(node.getKey(), names);
-                out.println("Node " + node.getKey() + " has a new certificate for " + String.join(", ", names));
+                out.println("Node " + node.getKey() + " has a " + (isRenewed ? "renewed" : "new") + " certificate for "
+                        + String.join(", ", names));
             }
         } catch (IOException failed) {
             throw new StartException(ExitCode.IO, FileTrouble.text(failed), failed);
@@ -75,6 +81,10 @@ final class CertsCommand implements Callable<Integer> {
         out.println("  folder: " + (chosen != null ? folder : folder.getFileName()));
         out.println("The machine of node NAME needs NAME.pem, NAME-key.pem and authority.pem in such a folder."
                 + " The folder authority below it has the key that signs, and stays with you.");
+        if (isAnyRenewed) {
+            out.println("The old certificates stay good until they end: a node needs its renewed one only by then,"
+                    + " or for a name that the old one lacks.");
+        }
         return ExitCode.OK;
     }
 

@@ -31,6 +31,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,39 @@ final class MeridianTest {
         assertThat(run("certs", "--config", file.toString(), "--host", "two.example.com"))
                 .isZero();
         assertThat(certified()).contains("two.example.com").doesNotContain("one.example.com");
+    }
+
+    @Test
+    void aRenewedCertificateIsToldFromANewOne() {
+        assertThat(run("certs", "--config", file.toString())).isZero();
+        assertThat(out.toString()).contains("us-1 has a new certificate").doesNotContain("renewed");
+
+        assertThat(run("certs", "--config", file.toString())).isZero();
+        assertThat(out.toString()).contains("us-1 has a renewed certificate", "The old certificates stay good");
+    }
+
+    @Test
+    void aRestoreSaysWhichOfItsTwoNamesIsWrong() throws IOException {
+        Path saved = Files.createDirectories(folder.resolve("saved"));
+        Files.writeString(file, Files.readString(file) + "backup: {folder: " + saved + "}\n");
+        assertThat(refusedRestore())
+                .contains("--from-cluster", "none of cluster 'demo'")
+                .doesNotContain("set 'cluster'");
+
+        Files.createFile(Files.createDirectories(saved.resolve("demo/us/0/0123456789abcdef/log"))
+                .resolve("piece"));
+        assertThat(refusedRestore()).contains("set 'cluster'", "--from-cluster");
+        assertThat(refusedRestore("--from-cluster=old"))
+                .contains("'demo' has run already", "set 'cluster'")
+                .doesNotContain("--from-cluster");
+    }
+
+    private String refusedRestore(String... options) {
+        err.getBuffer().setLength(0);
+        Stream<String> command = Stream.of("admin", "restore", "--config", file.toString());
+        assertThat(run(Stream.concat(command, Stream.of(options)).toArray(String[]::new)))
+                .isEqualTo(ExitCode.UNAVAILABLE);
+        return err.toString();
     }
 
     private String certified() throws IOException, CertificateException {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -136,9 +137,9 @@ public final class TopologyEdit {
     /**
      * Removes a group, if it is there; each node then deletes its replica.
      *
-     * @param isNeeded whether a group has databases or keys
+     * @param contents names the databases or keys that a group has; empty for none
      */
-    public void removeGroup(GroupId id, Predicate<Group> isNeeded) throws RefusedException {
+    public void removeGroup(GroupId id, Function<Group, Optional<String>> contents) throws RefusedException {
         Topology now = now();
         Group group = now.findGroup(id).orElse(null);
         if (group == null) {
@@ -147,8 +148,9 @@ public final class TopologyEdit {
         if (id.equals(before.catalogGroup().id())) {
             throw new RefusedException("group " + id + " keeps the catalog, and is never removed");
         }
-        if (isNeeded.test(group)) {
-            throw new RefusedException("group " + id + " has databases or keys: move them to other groups first");
+        Optional<String> held = contents.apply(group);
+        if (held.isPresent()) {
+            throw new RefusedException("group " + id + " has " + held.get() + ": move them to other groups first");
         }
         next.removeGroups(now.groups().indexOf(group));
     }
@@ -247,17 +249,22 @@ public final class TopologyEdit {
     /**
      * Removes the nodes of a region, and the groups that are at home there.
      *
-     * @param isNeeded whether a group has databases or keys
+     * @param contents names the databases or keys that a group has; empty for none
      */
-    public void removeRegion(RegionId region, Predicate<Group> isNeeded) throws RefusedException {
+    public void removeRegion(RegionId region, Function<Group, Optional<String>> contents) throws RefusedException {
         for (Group group : now().groups()) {
             if (!group.home().equals(region)) {
                 continue;
             }
-            if (isNeeded.test(group) || group.id().equals(before.catalogGroup().id())) {
+            List<String> held = new ArrayList<>();
+            contents.apply(group).ifPresent(held::add);
+            if (group.id().equals(before.catalogGroup().id())) {
+                held.add("the catalog");
+            }
+            if (!held.isEmpty()) {
                 throw new RefusedException(
-                        "group " + group.id() + " is at home in " + region
-                                + ", and has databases, keys or the catalog: move it first, by 'admin switch-over' or 'admin fail-over'");
+                        "group " + group.id() + " is at home in " + region + ", and has " + String.join(" and ", held)
+                                + ": move the group first, by 'admin switch-over' or 'admin fail-over'");
             }
             next.removeGroups(now().groups().indexOf(group));
         }
@@ -325,7 +332,7 @@ public final class TopologyEdit {
                         .sorted(Comparator.comparing(node -> !preferred.contains(node.name())))
                         .toList();
         if (all.isEmpty()) {
-            throw new RefusedException("the cluster has no region " + region);
+            throw new RefusedException(Unknown.region(region, before));
         }
         List<NodeId> chosen = all.stream().filter(isThere).limit(count).toList();
         if (chosen.size() <= Math.min(count, all.size()) / 2) {
@@ -440,13 +447,13 @@ public final class TopologyEdit {
         return next.getNodesBuilderList().stream()
                 .filter(node -> node.getName().equals(id.name()))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException("the cluster has no node " + id));
+                .orElseThrow(() -> new RefusedException(Unknown.node(id.name(), before)));
     }
 
     private GroupRecord.Builder group(GroupId id) throws RefusedException {
         return next.getGroupsBuilderList().stream()
                 .filter(group -> group.getId().equals(id.toString()))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException("the cluster has no group " + id));
+                .orElseThrow(() -> new RefusedException(Unknown.group(id, before)));
     }
 }

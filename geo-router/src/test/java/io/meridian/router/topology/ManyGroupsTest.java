@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -126,11 +127,11 @@ final class ManyGroupsTest {
     void aGroupStaysWhileItIsNeededOrKeepsTheCatalog() throws Exception {
         TopologyEdit edit = new TopologyEdit(seed(3, 2));
 
-        assertThatThrownBy(() -> edit.removeGroup(new GroupId(US, 0), _ -> false))
+        assertThatThrownBy(() -> edit.removeGroup(new GroupId(US, 0), _ -> Optional.empty()))
                 .hasMessageContaining("catalog");
-        assertThatThrownBy(() -> edit.removeGroup(new GroupId(US, 1), _ -> true))
-                .hasMessageContaining("databases");
-        edit.removeGroup(new GroupId(US, 1), _ -> false);
+        assertThatThrownBy(() -> edit.removeGroup(new GroupId(US, 1), _ -> Optional.of("databases (shop)")))
+                .hasMessageContaining("has databases (shop):");
+        edit.removeGroup(new GroupId(US, 1), _ -> Optional.empty());
 
         assertThat(done(edit).groups()).hasSize(1);
         assertThat(leaders(edit.now())).isEmpty();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.router.topology.TopologyEdit.RefusedException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -57,13 +58,27 @@ final class TopologyEditTest {
         assertThatThrownBy(() -> edit.removeNode(new NodeId("x")))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("no voter in its home");
-        assertThatThrownBy(() -> edit.removeRegion(EU, _ -> false)).hasMessageContaining("the catalog");
-        assertThatThrownBy(() -> edit.removeRegion(US, _ -> true)).hasMessageContaining("switch-over");
+        assertThatThrownBy(() -> edit.removeRegion(EU, _ -> Optional.empty()))
+                .hasMessageContaining("and has the catalog:");
+        assertThatThrownBy(() -> edit.removeRegion(US, _ -> Optional.of("databases (shop)")))
+                .hasMessageContainingAll("and has databases (shop):", "switch-over");
+        assertThatThrownBy(() -> edit.removeRegion(EU, _ -> Optional.of("keys")))
+                .hasMessageContaining("and has keys and the catalog:");
+    }
+
+    @Test
+    void aMistypedNameIsAnsweredWithThoseThatThereAre() {
+        assertThatThrownBy(() -> edit.vote(US_0, new NodeId("aa"), true))
+                .hasMessageContaining("no node aa, but: a, b, c");
+        assertThatThrownBy(() -> edit.vote(new GroupId(US, 7), new NodeId("a"), true))
+                .hasMessageEndingWith("no group us/7, but: eu/0, us/0");
+        assertThatThrownBy(() -> edit.moveHome(US_0, new RegionId("ue"), _ -> true))
+                .hasMessageEndingWith("no region ue, but: eu, us");
     }
 
     @Test
     void aGroupThatComesAgainUnderItsNameIsAnotherOne() throws Exception {
-        edit.removeRegion(US, _ -> false);
+        edit.removeRegion(US, _ -> Optional.empty());
         TopologyEdit again = new TopologyEdit(TopologyEdit.completed(ordered()));
         again.addNode(at("a", US, "a"));
         again.addGroupOf(US);

@@ -31,8 +31,10 @@ public final class Inventory {
      *
      * @param untilMillis the last moment that can be restored from it
      * @param isBeforeGap whether the group went on behind the end, and the archive does not lead there
+     * @param mayCatchUp whether that gap may still close: nothing lies behind it but backups that are ahead of the
+     *     archive, as each is until the leader has sent its log
      */
-    public record Reach(Backup backup, Position end, long untilMillis, boolean isBeforeGap) {}
+    public record Reach(Backup backup, Position end, long untilMillis, boolean isBeforeGap, boolean mayCatchUp) {}
 
     private Inventory() {}
 
@@ -135,11 +137,15 @@ public final class Inventory {
                 .filter(leg -> leg.lastIndex() == leg.piece().last().index())
                 .mapToLong(leg -> leg.piece().lastMillis())
                 .reduce(backup.millis(), Math::max);
-        boolean isBeforeGap = archive.hasNewerThan(end)
-                || backups(backup.incarnation()).stream().anyMatch(other -> archive.isNewer(other.position(), end))
+        List<Position> newer = backups(backup.incarnation()).stream()
+                .map(Backup::position)
+                .filter(position -> archive.isNewer(position, end))
+                .toList();
+        boolean isLeftBehind = archive.hasNewerThan(end)
+                || newer.stream().anyMatch(position -> position.index() <= end.index())
                 || incarnations().stream()
                         .anyMatch(other -> other != backup.incarnation() && lastMillis(other) > untilMillis);
-        return new Reach(backup, end, untilMillis, isBeforeGap);
+        return new Reach(backup, end, untilMillis, isLeftBehind || !newer.isEmpty(), !isLeftBehind && !newer.isEmpty());
     }
 
     /** Of the backups that will do, the last one of the newest history. */

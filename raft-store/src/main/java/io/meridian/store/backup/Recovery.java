@@ -60,7 +60,8 @@ public final class Recovery {
             throws IOException {
         Inventory found = Inventory.read(files);
         Inventory.Reach reach = found.best(goal::isReachedFrom)
-                .orElseThrow(() -> new UnusableException("there is no " + goal.wanted() + " in " + files));
+                .orElseThrow(() ->
+                        new UnusableException("there is no " + goal.wanted() + " in " + files + earliest(found, goal)));
         Backup backup = reach.backup();
         if (goal.equals(Goal.NEWEST) && reach.isBeforeGap()) {
             throw new UnusableException(
@@ -75,6 +76,17 @@ public final class Recovery {
         } catch (CorruptBytesException corrupt) {
             throw new UnusableException("backup " + backup.id() + " cannot be used: " + corrupt.getMessage());
         }
+    }
+
+    /** Names the first time that would do, where the goal's is before it; else empty. */
+    private static String earliest(Inventory found, Goal goal) {
+        return found.reaches().stream()
+                .map(Inventory.Reach::backup)
+                .filter(backup -> goal.backup().map(backup.id()::equals).orElse(true))
+                .findFirst()
+                .filter(oldest -> oldest.millis() > goal.lastMillis())
+                .map(oldest -> ": the earliest possible time is " + Instant.ofEpochMilli(oldest.millis()))
+                .orElse("");
     }
 
     /** Whether a group has whole backups, but only from after the goal's time, as one that was added later. */
@@ -98,7 +110,8 @@ public final class Recovery {
         long knownMillis = Math.max(millis, backup.millis());
         if (goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis) {
             throw new UnusableException("the archive in " + files + " does not tell what was at "
-                    + goal.time().get() + ": the last moment before its gap is " + Instant.ofEpochMilli(knownMillis));
+                    + goal.time().get() + ": the last moment before its gap is " + Instant.ofEpochMilli(knownMillis)
+                    + (reach.mayCatchUp() ? ". If the group still runs, the rest may just not be archived yet" : ""));
         }
         String digest = index == backup.position().index() ? backup.digest() : digest();
         Optional<String> damage = goal.equals(Goal.NEWEST) ? found.damageAfter(backup) : Optional.empty();

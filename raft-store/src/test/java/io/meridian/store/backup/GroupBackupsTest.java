@@ -172,6 +172,9 @@ final class GroupBackupsTest {
         refuses(Goal.ofIndex(first - 1), "there is no whole backup");
         refuses(Goal.ofIndex(history.appliedIndex() + 1), "there is no whole backup");
         refuses(at(history.millisAt(first) - 1), "there is no whole backup from before");
+        Instant earliest = Instant.ofEpochMilli(reaches().getFirst().backup().millis());
+        refuses(Goal.ofTime(earliest.minusMillis(1)), "the earliest possible time is " + earliest);
+        recovers(Goal.ofTime(earliest), history, first);
     }
 
     @Test
@@ -228,6 +231,22 @@ final class GroupBackupsTest {
     }
 
     @Test
+    void aBackupThatIsAheadOfTheArchiveIsToldFromAGap() throws IOException {
+        Leader leader = new Leader(history);
+        leader.write(3);
+        long archived = history.appliedIndex();
+        history.write(5);
+        var _ = leader.backups.backUp(history, Headway.NONE);
+
+        assertThat(reaches()).extracting(Inventory.Reach::mayCatchUp).containsExactly(true, false);
+        refuses(at(history.millisAt(archived + 2)), "not be archived yet");
+
+        leader.work();
+
+        assertThat(reaches()).noneMatch(reach -> reach.mayCatchUp() || reach.isBeforeGap());
+    }
+
+    @Test
     void aGapIsCountedIsNeverCrossedAndIsHealedByABackup() throws IOException {
         Leader leader = new Leader(history);
         leader.write(3);
@@ -251,6 +270,7 @@ final class GroupBackupsTest {
 
         assertThat(leader.backups.archivedMillis()).isEqualTo(history.calendarMillis());
         assertThat(reaches()).extracting(Inventory.Reach::isBeforeGap).containsExactly(true, false);
+        assertThat(reaches()).noneMatch(Inventory.Reach::mayCatchUp);
         recovers(Goal.NEWEST, history, history.appliedIndex());
         recovers(at(history.millisAt(before)), history, before);
         refuses(at(history.millisAt(before + 2)), "the last moment before its gap");

@@ -96,8 +96,7 @@ final class AdminEndpoints {
             return now(new Answer(
                     HttpResponseStatus.UNAUTHORIZED,
                     TEXT_TYPE,
-                    "this takes an operator's token, or the cluster's peer secret: give the token with"
-                            + " --admin-token-file, or name the node's configuration with --config\n",
+                    orders.operators().whyUnknown(caller.authorization()) + "\n",
                     Map.of("WWW-Authenticate", "Bearer")));
         }
         Orders.Known known = orders.find(name).orElse(null);

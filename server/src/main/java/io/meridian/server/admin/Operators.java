@@ -46,12 +46,31 @@ public final class Operators {
 
     /** @param authorization one character a byte, as it came */
     Optional<Known> find(@Nullable String authorization) {
+        return tokenIn(authorization).flatMap(this::withToken);
+    }
+
+    /** Tells somebody whom {@link #find} does not know what to do. */
+    String whyUnknown(@Nullable String authorization) {
+        String remedy = "give the token with --admin-token-file, or name the node's configuration with --config";
+        if (tokenIn(authorization).filter(token -> !token.equals(NO_SECRET)).isEmpty()) {
+            return "this takes an operator's token, or the cluster's peer secret: " + remedy;
+        }
+        return areAnybody()
+                ? "this node has neither operators nor a peer secret, and knows no token: give none"
+                : "the token or secret that was given is wrong. It must be an operator's token, not a database's, or this cluster's peer secret: "
+                        + remedy;
+    }
+
+    private static Optional<String> tokenIn(@Nullable String authorization) {
         if (authorization == null
                 || authorization.length() == BEARER.length()
                 || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             return Optional.empty();
         }
-        String token = authorization.substring(BEARER.length());
+        return Optional.of(authorization.substring(BEARER.length()));
+    }
+
+    private Optional<Known> withToken(String token) {
         if (areAnybody()) {
             return token.equals(NO_SECRET) ? Optional.of(ANYBODY) : Optional.empty();
         }

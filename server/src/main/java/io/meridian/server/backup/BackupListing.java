@@ -71,6 +71,13 @@ final class BackupListing implements Order {
         }
     }
 
+    private static String whatFollows(Inventory.Reach reach) {
+        if (reach.mayCatchUp()) {
+            return "what follows is not archived yet";
+        }
+        return reach.isBeforeGap() ? "a gap follows" : Table.NONE;
+    }
+
     private static void add(String group, Inventory found, Table table) {
         for (Inventory.Reach reach : found.reaches()) {
             Backup backup = reach.backup();
@@ -82,7 +89,7 @@ final class BackupListing implements Order {
                     Instant.ofEpochMilli(backup.millis()),
                     Instant.ofEpochMilli(reach.untilMillis()),
                     reach.end().index(),
-                    reach.isBeforeGap() ? "a gap follows" : Table.NONE);
+                    whatFollows(reach));
         }
         found.damaged()
                 .forEach((id, problem) ->

@@ -122,20 +122,27 @@ public final class BackupReader implements AutoCloseable {
      * old cluster that came back would be let in, and its topology would have the restored replicas set aside.
      */
     public Outcome checkName() {
+        Set<String> taken;
         try {
-            Set<String> taken = GroupFiles.groups(target, config.cluster());
-            // Other regions of the new cluster may run already.
-            boolean isUsed =
-                    cluster.equals(config.cluster()) || ownGroups().anyMatch(own -> taken.contains(own.toString()));
-            return isUsed
-                    ? Outcome.refused(
-                            "a restore makes a new cluster, which needs a name that none has had, so that no old node can join it: set 'cluster' to"
-                                    + " another than '" + config.cluster()
-                                    + "' for all nodes, and name the old one with --from-cluster")
-                    : Outcome.done("");
+            taken = GroupFiles.groups(target, config.cluster());
         } catch (IOException failed) {
             return Outcome.refused(FileTrouble.text(failed));
         }
+        String newName = "a restore makes a new cluster, which needs a name that none has had, so that no old node can"
+                + " join it: set 'cluster' to another than '" + config.cluster() + "' for all nodes";
+        // Other regions of the new cluster may run already.
+        boolean isUsed = ownGroups().anyMatch(own -> taken.contains(own.toString()));
+        if (!cluster.equals(config.cluster())) {
+            return isUsed
+                    ? Outcome.refused("cluster '" + config.cluster() + "' has run already, for " + target
+                            + " has backups of it; " + newName)
+                    : Outcome.done("");
+        }
+        if (isUsed) {
+            return Outcome.refused(newName + ", and name the old one with --from-cluster");
+        }
+        return Outcome.refused("name the cluster that made the backups with --from-cluster: " + target + " has none of "
+                + (taken.isEmpty() ? "" : "region " + config.region() + " in ") + "cluster '" + cluster + "'");
     }
 
     /** The groups that the node's region begins with. */

@@ -9,20 +9,21 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
+import io.meridian.router.topology.Unknown;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
  * The orders that add and remove groups, and spread their votes; docs/groups.md has their parameters.
  *
- * @param needed tells for an edit whether a group has databases or keys
+ * @param contents names for an edit the databases or keys that a group has
  */
-record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Predicate<Group>> needed) {
+record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Function<Group, Optional<String>>> contents) {
     void addTo(Orders orders) {
         orders.add("add-group", Order.Right.ADMIN, this::addGroup);
         orders.add("remove-group", Order.Right.ADMIN, this::removeGroup);
@@ -46,7 +47,7 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Predicate<G
         GroupId id = GroupId.parse(request.one("group"));
         return changes.make(
                 TopologyOrders.wish(request, "remove group " + id),
-                (edit, survey) -> edit.removeGroup(id, needed.apply(edit, survey)));
+                (edit, survey) -> edit.removeGroup(id, contents.apply(edit, survey)));
     }
 
     private Outcome balance(Order.Request request) {
@@ -70,7 +71,7 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Predicate<G
 
     private static void requireRegion(RegionId region, Topology topology) throws RefusedException {
         if (topology.nodesOf(region).isEmpty()) {
-            throw new RefusedException("the cluster has no region " + region);
+            throw new RefusedException(Unknown.region(region, topology));
         }
     }
 }

@@ -13,12 +13,14 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
+import io.meridian.router.topology.Unknown;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.config.NodeConfig;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -50,7 +52,7 @@ public final class TopologyOrders {
         orders.add("remove-region", Order.Right.ADMIN, this::removeRegion);
         orders.add("switch-over", Order.Right.ADMIN, this::switchOver);
         orders.add("fail-over", Order.Right.ADMIN, this::failOver);
-        new GroupOrders(changes, this::needed).addTo(orders);
+        new GroupOrders(changes, this::contents).addTo(orders);
     }
 
     private Outcome show() {
@@ -64,7 +66,8 @@ public final class TopologyOrders {
                 ? "\nunder way: " + change.getDescription() + "\n"
                         + Changes.progress(survey).message()
                 : "";
-        return Outcome.done("version " + now.version() + "; at home: " + homes + underWay)
+        return Outcome.done("version " + now.version() + "; at home: " + homes + "; the catalog is in "
+                        + now.catalogGroup().id() + underWay)
                 .with(survey.table(now));
     }
 
@@ -80,7 +83,7 @@ public final class TopologyOrders {
                 HostPort.parse(request.one("peer")));
         return changes.make(wish(request, "add node " + node.id() + " to " + node.region()), (edit, _) -> {
             if (edit.now().nodesOf(node.region()).isEmpty()) {
-                throw new RefusedException("the cluster has no region " + node.region() + ": see 'admin add-region'");
+                throw new RefusedException(Unknown.region(node.region(), edit.now()) + "; see 'admin add-region'");
             }
             edit.addNode(node);
             if (request.has("voter")) {
@@ -112,7 +115,7 @@ public final class TopologyOrders {
 
     private static RegionId regionOf(NodeId node, Topology topology) throws RefusedException {
         return topology.regionOf(node.name())
-                .orElseThrow(() -> new RefusedException("the cluster has no node " + node));
+                .orElseThrow(() -> new RefusedException(Unknown.node(node.name(), topology)));
     }
 
     private Outcome removeNode(Order.Request request) {
@@ -183,20 +186,33 @@ public final class TopologyOrders {
         return changes.make(wish(request, "remove region " + region), (edit, survey) -> {
             requireOther(
                     edit.now().nodesOf(region).stream().map(NodeAddress::id).toList(), request);
-            edit.removeRegion(region, needed(edit, survey));
+            edit.removeRegion(region, contents(edit, survey));
         });
     }
 
     /**
-     * Tells for an edit that removes groups whether one has databases, or keys of one that this node's configuration
+     * Names for an edit that removes groups the databases that one has, or keys of one that this node's configuration
      * lacks. The edit first notes moves that only the groups know of, as after a restore.
      */
-    private Predicate<Group> needed(TopologyEdit edit, Survey survey) {
+    private Function<Group, Optional<String>> contents(TopologyEdit edit, Survey survey) {
         List<Database> databases = config.catalog().databases();
         databases.forEach(database -> edit.note(database, layouts.now(database.id())));
         Topology now = edit.now();
-        return group -> now.hasDatabase(group.id(), databases)
-                || survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0);
+        return group -> {
+            String names = databases.stream()
+                    .filter(database -> now.layoutOf(database).has(group.id().toString()))
+                    .map(Database::name)
+                    .collect(Collectors.joining(", "));
+            if (!names.isEmpty()) {
+                return Optional.of("databases (" + names + ")");
+            }
+            if (now.hasDatabase(group.id(), databases)) {
+                return Optional.of("keys that are being moved");
+            }
+            return survey.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0)
+                    ? Optional.of("keys")
+                    : Optional.empty();
+        };
     }
 
     /** The groups that an order names, by the region that they are at home in, or one by its name. */
@@ -237,11 +253,16 @@ public final class TopologyOrders {
 
     /** A name that is mistyped must not look like an order that has been carried out. */
     private static void requireKnown(Order.Request request, Topology topology) throws RefusedException {
-        if (request.has("from")
-                ? topology.nodesOf(new RegionId(request.one("from"))).isEmpty()
-                : topology.findGroup(GroupId.parse(request.one("group"))).isEmpty()) {
-            throw new RefusedException("the cluster has no "
-                    + (request.has("from") ? "region " + request.one("from") : "group " + request.one("group")));
+        if (request.has("from")) {
+            RegionId from = new RegionId(request.one("from"));
+            if (topology.nodesOf(from).isEmpty()) {
+                throw new RefusedException(Unknown.region(from, topology));
+            }
+        } else {
+            GroupId group = GroupId.parse(request.one("group"));
+            if (topology.findGroup(group).isEmpty()) {
+                throw new RefusedException(Unknown.group(group, topology));
+            }
         }
     }
 

@@ -115,8 +115,13 @@ final class Diagnosis {
                     "no-leader",
                     "it takes no writes: %d of its %d voters answer, and none leads"
                             .formatted(answering, voters.size()),
-                    "More than half of the voters must run and reach each other: mend what is found on them. An"
-                            + " election takes some seconds."));
+                    answering == 0
+                            ? "No voter answers. If they will be back soon, wait: that loses nothing. If their region is lost,"
+                                    + " 'meridian admin fail-over --from " + group.home()
+                                    + " --to REGION --dry-run' tells what it"
+                                    + " costs to go on elsewhere: see docs/operations.md#a-lost-region."
+                            : "More than half of the voters must run and reach each other: mend what is found on them."
+                                    + " An election takes some seconds."));
         }
         List<String> able = checkups.ableVoters(group);
         int spare = able.size() - Checkups.majority(group);

@@ -280,7 +280,7 @@ public final class Node implements AutoCloseable {
         serving.checks(health);
         new ServingMeters(config, meters).measure(serving);
         WanMeters.measure(serving.replicas().regions(), meters);
-        new ReplicaOrders(config.node().name(), serving.store()).addTo(orders);
+        new ReplicaOrders(config.node().name(), serving.store(), serving.catalog()::topology).addTo(orders);
         Verifications verifications =
                 new Verifications(serving.store(), config.raft().verifyInterval(), meters);
         started("verifications", verifications);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.Unknown;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
@@ -10,10 +12,11 @@ import io.meridian.store.Store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The orders that concern the replicas of one node: {@code replace-node} and {@code hand-over}. */
-record ReplicaOrders(String self, Store store) {
+record ReplicaOrders(String self, Store store, Supplier<Topology> topology) {
     void addTo(Orders orders) {
         orders.add("replace-node", Order.Right.OPERATE, this::replaceNode);
         orders.add("hand-over", Order.Right.OPERATE, this::handOver);
@@ -23,7 +26,7 @@ record ReplicaOrders(String self, Store store) {
         String name = request.one("name");
         List<Replacement> groups = store.replace(name, request.isDryRun());
         if (groups.isEmpty()) {
-            return Outcome.refused("the cluster has no node '" + name + "' that votes: a learner needs no replacing");
+            return Outcome.refused(whyNoVoter(name, topology.get()));
         }
         // The whole order is only as far as the group that has come least far.
         Outcome.State state = groups.stream()
@@ -35,6 +38,13 @@ record ReplicaOrders(String self, Store store) {
                 groups.stream()
                         .map(group -> "group " + group.group() + ": " + group.text())
                         .collect(Collectors.joining("\n")));
+    }
+
+    static String whyNoVoter(String name, Topology topology) {
+        return topology.regionOf(name).isEmpty()
+                ? Unknown.node(name, topology)
+                : "node " + name
+                        + " votes in no group, and a learner needs no replacing: started with an empty data directory, it copies all by itself";
     }
 
     private Outcome handOver(Order.Request request) {

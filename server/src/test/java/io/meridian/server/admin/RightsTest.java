@@ -63,6 +63,18 @@ final class RightsTest {
     }
 
     @Test
+    void aWrongTokenIsToldFromNone() {
+        Operators operators = new Operators(SECRET, NAMED);
+
+        assertThat(operators.whyUnknown(null)).startsWith("this takes an operator's token");
+        assertThat(operators.whyUnknown(Operators.credential(Optional.empty())))
+                .startsWith("this takes an operator's token");
+        assertThat(operators.whyUnknown("Bearer mistyped")).contains("is wrong").doesNotContain("mistyped");
+        assertThat(new Operators(Optional.empty(), List.of()).whyUnknown("Bearer a"))
+                .endsWith("give none");
+    }
+
+    @Test
     void plainTextFromAnotherMachineGetsProbesAndMetricsButGivesNoOrders() {
         AdminEndpoints endpoints = endpoints(new Operators(SECRET, NAMED));
         Caller plain = new Caller("10.0.0.7:4711", "Bearer a", true);

@@ -65,6 +65,19 @@ final class DiagnosisTest {
     }
 
     @Test
+    void aFailOverIsNamedOnceNoVoterAnswers() {
+        cluster.silent("us-1")
+                .silent("us-2")
+                .all(node -> node.getReplicasBuilder(0).setStalenessMillis(60_000));
+        assertThat(Diagnosis.findings(cluster.checkups()).getFirst().remedy()).doesNotContain("fail-over");
+
+        assertThat(Diagnosis.findings(cluster.silent("us-3").checkups())
+                        .getFirst()
+                        .remedy())
+                .contains("admin fail-over --from us ", "operations.md#a-lost-region");
+    }
+
+    @Test
     void replicasThatAreStoppedHinderedOrBehindAreNamed() {
         cluster.replica("us-2", replica -> replica.setProblem("broken").setServes(false))
                 .replica("us-3", replica -> replica.setHindrance("no space"))

@@ -63,7 +63,7 @@ final class GroupsIT {
             assertThat(votes(cluster)).containsExactlyInAnyOrder(3, 2, 2, 2);
             operator.carryOut("us-2", "add-group?region=us&run=2");
             assertThat(votes(cluster)).containsOnly(3);
-            assertThat(operator.refusal("us-2", "remove-group?group=us/2")).contains("has databases");
+            assertThat(operator.refusal("us-2", "remove-group?group=us/2")).contains("has databases (");
             operator.carryOut("us-2", "remove-group?group=us/3");
             operator.carryOut("us-2", "remove-node?name=us-3");
             assertThat(votes(cluster)).containsExactly(3, 3, 3);

@@ -4,18 +4,25 @@ package io.meridian.server.geo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
+import io.meridian.store.Members;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** A region is lost with all its nodes, and comes back. */
 final class LostRegionIT {
@@ -42,7 +49,24 @@ final class LostRegionIT {
 
             assertThat(operator.refusal("eu-2", order)).contains("accept-loss");
             assertThat(operator.carryOut("eu-2", order + "&dry-run")).containsPattern("ap/0 +eu-[123] ");
-            operator.carryOut("eu-2", order + "&accept-loss");
+            Logger members = (Logger) LoggerFactory.getLogger(Members.class);
+            ListAppender<ILoggingEvent> logged = new ListAppender<>();
+            logged.list = new CopyOnWriteArrayList<>();
+            logged.start();
+            Level level = members.getLevel();
+            members.setLevel(Level.INFO);
+            members.addAppender(logged);
+            try {
+                operator.carryOut("eu-2", order + "&accept-loss");
+                Await.until(
+                        "a node that keeps its replica says so",
+                        () -> logged.list.stream()
+                                .anyMatch(line -> line.getFormattedMessage().contains("ap/0 was failed over")));
+            } finally {
+                members.detachAppender(logged);
+                members.setLevel(level);
+            }
+            assertThat(operator.carryOut("eu-2", "topology")).contains("the catalog is in ap/0");
 
             // Had its write been lost, WAIT would now count another entry at that index.
             assertThatThrownBy(() -> survivor.run("WAIT 0 1"));

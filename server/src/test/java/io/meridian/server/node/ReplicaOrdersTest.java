@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.router.topology.HostPort;
+import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.Region;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ReplicaOrdersTest {
+    private static final RegionId US = new RegionId("us");
+
+    @Test
+    void aMistypedNodeIsToldFromALearner() throws Exception {
+        TopologyEdit edit = new TopologyEdit(new Topology("test", List.of(new Region(US, List.of(node("us-1"))))));
+        edit.addNode(node("us-2"));
+
+        assertThat(ReplicaOrders.whyNoVoter("us2", edit.now()))
+                .isEqualTo("the cluster has no node us2, but: us-1, us-2");
+        assertThat(ReplicaOrders.whyNoVoter("us-2", edit.now())).contains("a learner needs no replacing");
+    }
+
+    private static NodeAddress node(String name) {
+        return new NodeAddress(new NodeId(name), US, new HostPort(name, 7400));
+    }
+}
