@@ -11,6 +11,9 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.acl.Rights;
 import io.meridian.engine.value.ValueTypes;
 import java.io.ByteArrayOutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +35,9 @@ public final class CommandTable {
     // Permissions are kept for rights of so many bytes; they take up to a hundred times as much.
     private static final long PERMISSION_BYTES_MAX = 256 << 10;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
+
     private final Map<Bytes, Permissions> permissions = new ConcurrentHashMap<>();
     private final AtomicLong permissionBytes = new AtomicLong();
     private final List<Command> commands;
@@ -40,6 +46,8 @@ public final class CommandTable {
     // Open addressing over the case-folded name, a quarter full at most: a lookup is one hash and about one comparison.
     private final @Nullable Command[] slots;
     private final byte[][] names;
+    // The head of each name: it tells most names apart, and is compared in one step.
+    private final long[] heads;
 
     /** Refuses two rows of one name, a subcommand without its container, and a level that no version brought. */
     public CommandTable(List<Command> rows, GroupLevels levels, ValueTypes values) {
@@ -49,13 +57,15 @@ public final class CommandTable {
         int size = Integer.highestOneBit(Math.max(8, rows.size() * 4)) * 2;
         this.slots = new @Nullable Command[size];
         this.names = new byte[size][];
+        this.heads = new long[size];
         for (Command command : this.commands) {
             if (command.spec().groupLevel() > levels.highest()) {
                 throw new IllegalArgumentException(
                         "no version brought the level of " + command.spec().name());
             }
             byte[] name = command.spec().name().getBytes(StandardCharsets.ISO_8859_1);
-            int slot = hash(name, 0, name.length) & (size - 1);
+            long head = head(name, 0, name.length);
+            int slot = hash(head, name.length) & (size - 1);
             while (slots[slot] != null) {
                 if (Arrays.equals(names[slot], name)) {
                     throw new IllegalArgumentException(
@@ -65,6 +75,7 @@ public final class CommandTable {
             }
             slots[slot] = command;
             names[slot] = name;
+            heads[slot] = head;
         }
     }
 
@@ -181,21 +192,22 @@ public final class CommandTable {
     }
 
     private @Nullable Command find(byte[] array, int start, int length) {
-        int slot = hash(array, start, length) & (slots.length - 1);
+        long head = head(array, start, length);
+        int slot = hash(head, length) & (slots.length - 1);
         while (true) {
             Command command = slots[slot];
-            if (command == null || matches(names[slot], array, start, length)) {
+            if (command == null || (heads[slot] == head && matchesBehindHead(names[slot], array, start, length))) {
                 return command;
             }
             slot = (slot + 1) & (slots.length - 1);
         }
     }
 
-    private static boolean matches(byte[] name, byte[] array, int start, int length) {
+    private static boolean matchesBehindHead(byte[] name, byte[] array, int start, int length) {
         if (name.length != length) {
             return false;
         }
-        for (int i = 0; i < length; i++) {
+        for (int i = Long.BYTES; i < length; i++) {
             if (name[i] != upper(array[start + i])) {
                 return false;
             }
@@ -203,14 +215,26 @@ public final class CommandTable {
         return true;
     }
 
-    private static int hash(byte[] array, int start, int length) {
-        int hash = length;
-        // Names are short; a longer word is none, and must not cost more.
-        int end = start + Math.min(length, 32);
-        for (int i = start; i < end; i++) {
-            hash = hash * 31 + upper(array[i]);
+    /** The first eight bytes of a word in upper case, the first one lowest; zeros stand for those that it lacks. */
+    private static long head(byte[] array, int start, int length) {
+        long bytes = 0;
+        if (length > 0 && array.length - start >= Long.BYTES) {
+            bytes = (long) LONG.get(array, start) & (-1L >>> (Long.SIZE - Byte.SIZE * Math.min(length, Long.BYTES)));
+        } else {
+            for (int i = 0; i < length; i++) {
+                bytes |= (array[start + i] & 0xFFL) << (Byte.SIZE * i);
+            }
         }
-        return hash ^ (hash >>> 15);
+        // All eight at once: a sum sets the highest bit of each byte that is from 'a' on, the other of each beyond 'z'.
+        long low = bytes & (0x7F * EACH_BYTE);
+        long fromA = low + (0x80 - 'a') * EACH_BYTE;
+        long beyondZ = low + (0x7F - 'z') * EACH_BYTE;
+        long lowerCase = fromA & ~beyondZ & ~bytes & (EACH_BYTE << 7);
+        return bytes ^ (lowerCase >>> 2);
+    }
+
+    private static int hash(long head, int length) {
+        return (int) (((head + length) * 0x9E3779B97F4A7C15L) >>> 40);
     }
 
     private static byte upper(byte b) {

@@ -22,10 +22,10 @@ final class Slot {
         return slot instanceof byte[] packed ? PackedString.key(packed) : Bytes.of(((Entry) slot).key);
     }
 
-    /** Reads both ends of a slot, so that the processor has it near. */
+    /** Reads the ends and the middle of a slot, so that the processor has a short one wholly near. */
     static int touch(@Nullable Object slot) {
         return slot instanceof byte[] packed
-                ? packed[0] + packed[packed.length - 1]
+                ? packed[0] + packed[packed.length / 2] + packed[packed.length - 1]
                 : slot instanceof Entry entry ? entry.key.length : 0;
     }
 

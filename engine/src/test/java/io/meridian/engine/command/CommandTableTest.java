@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.string.StringCommands;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The texts are what Redis answers to the same lines. */
@@ -20,6 +27,33 @@ class CommandTableTest {
         assertThat(name("get", "k")).isEqualTo("GET");
         assertThat(name("Client", "liST")).isEqualTo("CLIENT|LIST");
         assertThat(name("command")).isEqualTo("COMMAND");
+    }
+
+    /** Eight bytes of a name are compared at once, by arithmetic that must know each of the 256 values. */
+    @Test
+    void aNameWithAnyOtherByteInAnyPlaceIsFoundOnlyAsTheCommandThatItSpells() {
+        Set<String> names =
+                table.commands().stream().map(command -> command.spec().name()).collect(Collectors.toSet());
+        for (String name : List.of("GET", "ZADD", "EVAL_RO", "BITFIELD", "ZRANGEBYSCORE")) {
+            for (int place = 0; place <= name.length(); place++) {
+                for (int value = 0; value < 256; value++) {
+                    byte[] word = Arrays.copyOf(
+                            name.getBytes(StandardCharsets.ISO_8859_1), Math.max(name.length(), place + 1));
+                    word[place] = (byte) value;
+                    Optional<String> spelled = Optional.of(
+                                    new String(word, StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT))
+                            .filter(names::contains);
+
+                    // Alone in its array, and with more bytes behind it.
+                    for (List<Bytes> line :
+                            List.of(List.of(Bytes.of(word)), List.of(Bytes.of(word), Bytes.of("a longer key")))) {
+                        assertThat(table.find(Args.of(line))
+                                        .map(found -> found.spec().name()))
+                                .isEqualTo(spelled);
+                    }
+                }
+            }
+        }
     }
 
     @Test
