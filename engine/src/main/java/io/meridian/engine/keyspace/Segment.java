@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,14 +46,8 @@ final class Segment {
         Segment segment = new Segment(depth, count);
         int next = 0;
         for (int i = 0; i < count; i++) {
-            next = Math.max(next, segment.home(tags[i]));
-            if (next == segment.tags.length) {
-                segment.extend();
-            }
-            segment.tags[next] = tags[i];
-            segment.slots[next++] = slots[i];
+            next = segment.append(next, tags[i], Objects.requireNonNull(slots[i]), (short) 0);
         }
-        segment.count = count;
         return segment;
     }
 
@@ -132,7 +127,7 @@ final class Segment {
     }
 
     Object replaceAt(int place, Object slot) {
-        Object old = java.util.Objects.requireNonNull(slots[place]);
+        Object old = Objects.requireNonNull(slots[place]);
         slots[place] = slot;
         return old;
     }
@@ -181,10 +176,12 @@ final class Segment {
             }
         }
         Segment[] halves = {new Segment(depth + 1, count - upper), new Segment(depth + 1, upper)};
+        int[] next = new int[2];
         for (int place = 0; place < tags.length; place++) {
             Object slot = slots[place];
             if (slot != null) {
-                halves[(tags[place] & bit) == 0 ? 0 : 1].add(tags[place], slot, uses[place]);
+                int half = (tags[place] & bit) == 0 ? 0 : 1;
+                next[half] = halves[half].append(next[half], tags[place], slot, uses[place]);
             }
         }
         return halves;
@@ -193,8 +190,8 @@ final class Segment {
     /** The segment that the lower and the upper half of a range were split from. */
     static Segment joined(Segment lower, Segment upper) {
         Segment whole = new Segment(lower.depth - 1, lower.count + upper.count);
-        whole.addAll(lower.tags, lower.slots, lower.uses);
-        whole.addAll(upper.tags, upper.slots, upper.uses);
+        int next = whole.appendAll(0, lower.tags, lower.slots, lower.uses);
+        var _ = whole.appendAll(next, upper.tags, upper.slots, upper.uses);
         return whole;
     }
 
@@ -235,9 +232,11 @@ final class Segment {
         if (free == tags.length) {
             return false;
         }
-        System.arraycopy(tags, place, tags, place + 1, free - place);
-        System.arraycopy(slots, place, slots, place + 1, free - place);
-        System.arraycopy(uses, place, uses, place + 1, free - place);
+        if (free > place) {
+            System.arraycopy(tags, place, tags, place + 1, free - place);
+            System.arraycopy(slots, place, slots, place + 1, free - place);
+            System.arraycopy(uses, place, uses, place + 1, free - place);
+        }
         tags[place] = tag;
         slots[place] = slot;
         uses[place] = use;
@@ -277,16 +276,37 @@ final class Segment {
         uses = new short[length];
         Arrays.fill(tags, FREE);
         count = 0;
-        addAll(oldTags, oldSlots, oldUses);
+        var _ = appendAll(0, oldTags, oldSlots, oldUses);
     }
 
-    private void addAll(int[] fromTags, @Nullable Object[] fromSlots, short[] fromUses) {
+    /** Does {@link #append} for each of these slots, which are in order. */
+    private int appendAll(int first, int[] fromTags, @Nullable Object[] fromSlots, short[] fromUses) {
+        int next = first;
         for (int place = 0; place < fromTags.length; place++) {
             Object slot = fromSlots[place];
             if (slot != null) {
-                add(fromTags[place], slot, fromUses[place]);
+                next = append(next, fromTags[place], slot, fromUses[place]);
             }
         }
+        return next;
+    }
+
+    /**
+     * Adds a slot that comes behind all that are there, so nothing is compared or moved.
+     *
+     * @param next the place behind the last slot; 0 where there is none
+     * @return the place behind this slot
+     */
+    private int append(int next, int tag, Object slot, short use) {
+        int place = Math.max(next, home(tag));
+        if (place == tags.length) {
+            extend();
+        }
+        tags[place] = tag;
+        slots[place] = slot;
+        uses[place] = use;
+        count++;
+        return place + 1;
     }
 
     /** The place of a tag's slot if it were alone: the bits below the shared ones, scaled to the number of homes. */
