@@ -30,20 +30,26 @@ public final class Rehearsal {
     private static final List<String> LEVELS = List.of("eventual", "session", "linearizable");
     private static final int CLIENTS_A_NODE = 4;
     private static final int PIPELINE = 16;
-    private static final int KEYS = 10_000;
+    private static final int FILLING_PIPELINE = 1_000;
+    // So many that the tables grow, and keys are fetched ahead, as on a node in use.
+    private static final int KEYS = 30_000;
     private static final String VALUE = "v".repeat(100);
 
     private final DemoCluster cluster;
-    private final long endNanos;
+    private final int seconds;
+    // Set before the clients start.
+    private long endNanos;
 
     /** @param cluster one that serves already */
     public Rehearsal(DemoCluster cluster, int seconds) {
         this.cluster = cluster;
-        this.endNanos = System.nanoTime() + seconds * 1_000_000_000L;
+        this.seconds = seconds;
     }
 
     /** Works until the time is up; throws when a client met an error. */
     public void run() throws IOException, InterruptedException {
+        fill(cluster.members().getFirst().resp());
+        endNanos = System.nanoTime() + seconds * 1_000_000_000L;
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<?>> clients = new ArrayList<>();
             for (Member member : cluster.members()) {
@@ -84,6 +90,19 @@ public final class Rehearsal {
         return "key:" + ThreadLocalRandom.current().nextInt(KEYS);
     }
 
+    private static void fill(InetSocketAddress address) throws IOException {
+        try (DemoClient client = new DemoClient(address)) {
+            for (int first = 0; first < KEYS; first += FILLING_PIPELINE) {
+                for (int i = 0; i < FILLING_PIPELINE; i++) {
+                    client.send("SET", "key:" + (first + i), VALUE);
+                }
+                for (int i = 0; i < FILLING_PIPELINE; i++) {
+                    client.reply();
+                }
+            }
+        }
+    }
+
     private void commands(InetSocketAddress address, String level) throws IOException {
         try (DemoClient client = new DemoClient(address)) {
             client.call("MERIDIAN", "CONSISTENCY", level);
@@ -111,8 +130,9 @@ public final class Rehearsal {
     private void pipelines(InetSocketAddress address) throws IOException {
         try (DemoClient client = new DemoClient(address)) {
             for (int round = 0; goesOn(); round++) {
+                // In turn: only writes, both, only reads.
                 for (int i = 0; i < PIPELINE; i++) {
-                    if (round % 2 == 0 || i % 2 == 0) {
+                    if (round % 3 == 0 || (round % 3 == 1 && i % 2 == 0)) {
                         client.send("SET", key(), VALUE);
                     } else {
                         client.send("GET", key());
