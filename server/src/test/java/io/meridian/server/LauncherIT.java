@@ -7,6 +7,7 @@ import io.meridian.server.node.Version;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ServerProcess;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,24 @@ final class LauncherIT {
                 .containsPattern("MaxHeapSize +:?= 8[0-9]{7} ")
                 .containsPattern("UseCompactObjectHeaders +:?= true")
                 .contains("Meridian ");
+    }
+
+    /** The JVM says nothing of a name that has no method any more. */
+    @Test
+    void theMethodsThatItHasCompiledApartExist() throws Exception {
+        List<MatchResult> named = Pattern.compile("([a-z]+\\.[A-Z]\\w+)::(\\w+)")
+                .matcher(Files.readString(LAUNCHER)
+                        .split("COMPILED_APART=\"", 2)[1]
+                        .split("\"", 2)[0])
+                .results()
+                .toList();
+
+        assertThat(named).isNotEmpty();
+        for (MatchResult method : named) {
+            assertThat(Class.forName("io.meridian.engine." + method.group(1)).getDeclaredMethods())
+                    .extracting(Method::getName)
+                    .contains(method.group(2));
+        }
     }
 
     @Test
