@@ -13,10 +13,14 @@ import io.meridian.router.topology.Database;
 import io.meridian.router.topology.Topology;
 import io.meridian.server.catalog.Moves;
 import io.meridian.server.doctor.Finding;
+import io.meridian.server.move.LeftOvers.Place;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +45,9 @@ public final class Mover implements AutoCloseable {
     // Guarded by the monitor.
     private @Nullable Thread thread;
     private boolean isClosed;
-    // The last trouble that was logged; empty again once nothing is left to do.
-    private volatile String logged = "";
+    private final LeftOvers leftOvers = new LeftOvers();
+    // The last trouble that was logged of each place that still has work.
+    private final Map<Place, String> troubles = new ConcurrentHashMap<>();
 
     private interface Work {
         void run() throws InterruptedException;
@@ -67,28 +72,44 @@ public final class Mover implements AutoCloseable {
         }
         Optional<MoveRecord> move = ownMove();
         if (move.isPresent()) {
-            start(() -> carryOut(move.get().getSince()));
+            start(placeOf(move.get()), () -> carryOut(move.get().getSince()));
             return;
         }
+        Optional<LeftOvers.Turn> turn = leftOvers.next(resting(), shown());
+        troubles.keySet().removeIf(place -> !leftOvers.hasWork(place));
+        turn.ifPresent(now -> start(now.place(), () -> clear(now.place(), now.leftOver())));
+    }
+
+    private List<LeftOvers.Resting> resting() {
+        List<LeftOvers.Resting> resting = new ArrayList<>();
         for (Database database : databases) {
             Layout holding = layouts.now(database.id());
-            boolean isMoving = moves.isMoving(database.id());
-            for (Replica replica : store.replicas()) {
-                Optional<Work> work =
-                        isMoving || !replica.isLeader() ? Optional.empty() : leftOver(replica, database, holding);
-                if (work.isPresent()) {
-                    start(work.get());
-                    return;
-                }
+            if (!moves.isMoving(database.id())) {
+                resting.add(new LeftOvers.Resting(
+                        database.id(), database.placement().group().toString(), holding));
             }
         }
-        logged = "";
+        return resting;
+    }
+
+    private List<LeftOvers.Shown> shown() {
+        return store.replicas().stream()
+                .map(replica -> new LeftOvers.Shown(
+                        replica.group(), replica.isLeader(), replica.isServing(), replica.residences()))
+                .toList();
     }
 
     /** For the doctor: what has set back the work that is not done yet. */
     public List<Finding> findings() {
-        String trouble = logged;
-        return trouble.isEmpty() ? List.of() : List.of(Finding.ofStuckMove(trouble));
+        return troubles.values().stream()
+                .distinct()
+                .sorted()
+                .map(Finding::ofStuckMove)
+                .toList();
+    }
+
+    private static Place placeOf(MoveRecord move) {
+        return new Place(move.getDatabase(), move.getTarget());
     }
 
     private Optional<MoveRecord> ownMove() {
@@ -98,14 +119,14 @@ public final class Mover implements AutoCloseable {
                         .isPresent());
     }
 
-    private void start(Work work) {
+    private void start(Place place, Work work) {
         thread = Thread.ofPlatform().daemon().name("move").start(() -> {
             try {
                 work.run();
             } catch (InterruptedException _) {
                 LOG.debug("a move is left to the next leader: the node stops");
             } catch (Setback setback) {
-                log(setback);
+                log(place, setback);
             } catch (RuntimeException | Error failed) {
                 LOG.error("a move has failed, and is tried again", failed);
             } finally {
@@ -114,10 +135,10 @@ public final class Mover implements AutoCloseable {
         });
     }
 
-    private void log(Setback setback) {
-        if (!setback.reason().equals(logged)) {
-            logged = setback.reason();
-            LOG.warn("a move cannot go on: {}", logged);
+    private void log(Place place, Setback setback) {
+        String before = troubles.put(place, setback.reason());
+        if (!setback.reason().equals(before)) {
+            LOG.warn("a move cannot go on: {}", setback.reason());
         }
     }
 
@@ -131,7 +152,7 @@ public final class Mover implements AutoCloseable {
             try {
                 attempt(move, failure);
             } catch (Setback setback) {
-                log(setback);
+                log(placeOf(move), setback);
                 moves.progress("tries again: " + setback.reason(), 0, 0);
                 if (failure.isEmpty() && (setback.isFinal() || ++attempts == ATTEMPTS_MAX)) {
                     failure = setback.reason();
@@ -190,46 +211,11 @@ public final class Mover implements AutoCloseable {
         return store.replica(group).orElseThrow(() -> Setback.passing("this node has no replica of group " + group));
     }
 
-    /** What is to be done in a group for a database that is not moving. */
-    private Optional<Work> leftOver(Replica replica, Database database, Layout holding) {
-        Residence residence = replica.residences().get(database.id());
-        if (residence != null
-                && residence.stage() == Residence.Stage.LEFT
-                && residence.next().generation() > holding.generation()) {
-            return Optional.of(() -> takeBack(database.id(), residence));
+    private void clear(Place place, LeftOvers.LeftOver leftOver) throws InterruptedException {
+        switch (leftOver) {
+            case LeftOvers.Left(Residence left) -> takeBack(place.database(), left);
+            case LeftOvers.Untidy(Layout holding) -> tidy(place, holding);
         }
-        return isUntidy(replica, database, holding) && isServed(database.id(), holding, replica.group())
-                ? Optional.of(() -> tidy(replica, database.id(), holding))
-                : Optional.empty();
-    }
-
-    /** Whether a group has not heard of the layout that holds, or still has keys that are another's. */
-    private static boolean isUntidy(Replica replica, Database database, Layout holding) {
-        Residence residence = replica.residences().get(database.id());
-        if (residence == null) {
-            // A group that was restored, or failed over, from before the move.
-            return holding.generation() > 0
-                    && database.placement().group().toString().equals(replica.group());
-        }
-        long own = residence.next().generation();
-        return own < holding.generation()
-                || (own == holding.generation() && residence.stage() != Residence.Stage.SETTLED);
-    }
-
-    /**
-     * Whether each group of a layout shows here that it serves its keys. Nothing is swept on hearsay: it may be the
-     * only copy.
-     *
-     * @param own the group that is to be tidied: it refuses by itself a layout whose keys it lacks
-     */
-    private boolean isServed(int database, Layout layout, String own) {
-        return layout.groups().stream()
-                .filter(group -> !group.equals(own))
-                .allMatch(group -> store.replica(group)
-                        .filter(Replica::isServing)
-                        .map(replica -> replica.residences().get(database))
-                        .filter(residence -> !layout.givesMore(group, residence.next()))
-                        .isPresent());
     }
 
     /** Settles a move that the catalog has ended while another mover was just switching. */
@@ -244,8 +230,8 @@ public final class Mover implements AutoCloseable {
                 .settle();
     }
 
-    private void tidy(Replica replica, int database, Layout holding) throws InterruptedException {
-        Steps steps = new Steps(errands, replica.group(), database);
+    private void tidy(Place place, Layout holding) throws InterruptedException {
+        Steps steps = new Steps(errands, place.group(), place.database());
         steps.take(Step.ADOPT, holding);
         steps.sweep();
     }
