@@ -26,6 +26,9 @@ final class GroupRoute {
     private int next;
     // The highest index that this node did not show in time: until it has applied that, no client waits for it.
     private volatile long missed;
+    // The replica's applied index at the last look, guarded by the monitor, and at the look before that.
+    private long lastApplied;
+    private volatile long appliedEarlier;
 
     /** @param self this node's name */
     GroupRoute(int ordinal, Group group, Replica replica, String self) {
@@ -69,6 +72,22 @@ final class GroupRoute {
 
     Replica replica() {
         return replica;
+    }
+
+    /** Looks how far the replica is; about once a second. */
+    synchronized void noteApplied() {
+        appliedEarlier = lastApplied;
+        if (replica.isLive()) {
+            lastApplied = replica.appliedIndex();
+        }
+    }
+
+    /**
+     * An index that the replica had applied before a gap in its effects of which it tells just now. It is of the look
+     * before the last: a replica shows the index of a copy a moment before it tells of the gap.
+     */
+    long appliedBeforeGap() {
+        return appliedEarlier;
     }
 
     /** Parses a command line for the group; refuses what not all of its replicas know yet. */

@@ -146,10 +146,11 @@ final class Listeners {
 
     /** Tells clients that this node does not know what was done to a group's databases meanwhile. */
     void missed(GroupRoute route) {
+        long appliedBefore = route.appliedBeforeGap();
         // Run later, so that it comes behind a subscription that is just being made.
         lane.run(() -> {
             trackers.missed(session -> session.isOf(route));
-            cutOff(session -> session.isOf(route));
+            cutOff(session -> session.mayHaveMissed(route, appliedBefore));
         });
     }
 

@@ -7,6 +7,7 @@ import io.meridian.engine.keyspace.Effects.Message;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Keeps messages in their order across a move: those of a database's new group wait until this node has handed on the
- * last ones of the old group. Changes of keys pass at once. One for each group; safe for any thread.
+ * Keeps messages in their order across moves: those of a database's new group wait until this node has handed on the
+ * last ones of all groups that had it before. Changes of keys pass at once. One for each node; safe for any thread.
  */
 final class MessageGate {
     /** How many bytes of a database's messages may wait. */
@@ -29,18 +30,30 @@ final class MessageGate {
     private final Consumer<List<Effect>> listeners;
     private final IntConsumer missed;
     private final long patienceMillis;
-    // Both by database, and guarded by the monitor: the generation for which nothing waits any more, and what waits.
-    private final Map<Integer, Long> passed = new HashMap<>();
-    private final Map<Integer, Held> held = new HashMap<>();
+    // These two are guarded by the monitor. The layout whose fences were last looked at for a group's messages.
+    private final Map<Origin, Layout> lookedAt = new HashMap<>();
+    // What waits, by database: the lowest generation first, and never an empty list.
+    private final Map<Integer, List<Held>> held = new HashMap<>();
 
+    private record Origin(int database, String group) {}
+
+    /** The messages that one group has published by one generation of the layout. */
     private static final class Held {
+        final String group;
+        final long generation;
         final List<Effect> messages = new ArrayList<>();
         long bytes;
+        int awaitedFences;
+
+        Held(String group, long generation) {
+            this.group = group;
+            this.generation = generation;
+        }
     }
 
     /**
      * @param replicas this node's, by group
-     * @param missed told of a database whose messages are dropped, because the old group takes longer than the
+     * @param missed told of a database whose messages are dropped, because an old group takes longer than the
      *     patience, or they are too many
      */
     MessageGate(
@@ -55,12 +68,12 @@ final class MessageGate {
     }
 
     /**
-     * Hands on the effects of one of the group's entries.
+     * Hands on the effects of one of a group's entries.
      *
      * @param residences the group's, as that entry has left them
      */
     void take(List<Effect> effects, Map<Integer, Residence> residences) {
-        if (residences.isEmpty()) {
+        if (residences.isEmpty() || effects.stream().noneMatch(Message.class::isInstance)) {
             listeners.accept(effects);
             return;
         }
@@ -81,51 +94,82 @@ final class MessageGate {
 
     private boolean holds(Message message, Residence residence, List<Runnable> waits) {
         int database = message.database();
-        long generation = residence.layout().generation();
-        if (!held.containsKey(database) && passed.getOrDefault(database, 0L) != generation) {
-            passed.put(database, generation);
-            await(database, residence, waits);
+        Layout layout = residence.layout();
+        if (!layout.equals(lookedAt.put(new Origin(database, residence.group()), layout))) {
+            layout.fencesBefore(residence.group()).forEach(fence -> await(database, residence, fence, waits));
         }
-        Held waiting = held.get(database);
-        if (waiting == null) {
+        List<Held> all = held.get(database);
+        if (all == null
+                || all.stream().noneMatch(one -> one.generation < layout.generation() || isOf(one, residence))) {
             return false;
         }
+        Held waiting = heldOf(database, residence);
         waiting.messages.add(message);
         waiting.bytes += (long) BYTES_BESIDE
                 + message.channel().length()
                 + message.content().length();
-        if (waiting.bytes > HELD_BYTES_MAX) {
-            ended(database, waiting, false);
+        if (all.stream().mapToLong(one -> one.bytes).sum() > HELD_BYTES_MAX) {
+            drop(database);
         }
         return true;
     }
 
-    private void await(int database, Residence residence, List<Runnable> waits) {
-        Layout.Fence fence =
-                residence.layout().fenceOfGiverTo(residence.group()).orElse(null);
-        Replica giver = fence == null ? null : replicas.apply(fence.group()).orElse(null);
-        // A replica that applies nothing hands on no messages either, and has said so.
-        if (fence == null
-                || giver == null
-                || !giver.isLive()
-                || giver.floorOf(fence.incarnation(), fence.index()) <= giver.appliedIndex()) {
+    private static boolean isOf(Held one, Residence residence) {
+        return one.generation == residence.layout().generation() && one.group.equals(residence.group());
+    }
+
+    private Held heldOf(int database, Residence residence) {
+        List<Held> all = held.computeIfAbsent(database, _ -> new ArrayList<>());
+        for (Held one : all) {
+            if (isOf(one, residence)) {
+                return one;
+            }
+        }
+        Held begun = new Held(residence.group(), residence.layout().generation());
+        all.add(begun);
+        all.sort(Comparator.comparingLong(one -> one.generation));
+        return begun;
+    }
+
+    private void await(int database, Residence residence, Layout.Fence fence, List<Runnable> waits) {
+        Replica source = replicas.apply(fence.group()).orElse(null);
+        // A replica that has stopped is not waited for: its subscribers were disconnected when it stopped.
+        if (source == null
+                || !source.isLive()
+                || source.floorOf(fence.incarnation(), fence.index()) <= source.appliedIndex()) {
             return;
         }
-        Held waiting = new Held();
-        held.put(database, waiting);
+        Held waiting = heldOf(database, residence);
+        waiting.awaitedFences++;
         waits.add(() -> {
-            var _ = giver.whenApplied(fence.index(), patienceMillis, isApplied -> ended(database, waiting, isApplied));
+            var _ = source.whenApplied(fence.index(), patienceMillis, isApplied -> ended(database, waiting, isApplied));
         });
     }
 
+    /** Notes that the wait for one fence is over. */
     private synchronized void ended(int database, Held waiting, boolean isApplied) {
-        if (!held.remove(database, waiting)) {
+        List<Held> all = held.get(database);
+        if (all == null || !all.contains(waiting)) {
             return;
         }
-        if (isApplied) {
-            listeners.accept(waiting.messages);
-        } else {
-            missed.accept(database);
+        if (!isApplied) {
+            drop(database);
+            return;
         }
+        waiting.awaitedFences--;
+        for (Held one : List.copyOf(all)) {
+            if (one.awaitedFences == 0 && one.generation == all.getFirst().generation) {
+                all.remove(one);
+                listeners.accept(one.messages);
+            }
+        }
+        if (all.isEmpty()) {
+            held.remove(database);
+        }
+    }
+
+    private void drop(int database) {
+        held.remove(database);
+        missed.accept(database);
     }
 }

@@ -47,6 +47,7 @@ public final class Router {
     private final Map<String, GroupRoute> routesByName = new ConcurrentHashMap<>();
     private int ordinals;
     private final Layouts layouts;
+    private final MessageGate gate;
     private final ConcurrentMap<ScheduledExecutorService, Lane> lanes = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
     private final LongSupplier origins;
@@ -157,6 +158,11 @@ public final class Router {
         this.replicas = replicas;
         this.usersFromLeader = new UsersFromLeader(this);
         this.metering = new Metering(this, credentials.catalog().databases(), nextOrigin());
+        this.gate = new MessageGate(
+                name -> findRoute(name).map(GroupRoute::replica),
+                effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
+                database -> lanes.values().forEach(lane -> lane.listeners().missedMessages(database)),
+                requestTimeoutMillis());
         this.layouts = new Layouts(this, topology);
         credentials.onChange(sessions::usersChanged);
         followReplicas();
@@ -181,12 +187,6 @@ public final class Router {
 
     private GroupRoute newRoute(Group group, Replica replica) {
         GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
-
-        MessageGate gate = new MessageGate(
-                name -> findRoute(name).map(GroupRoute::replica),
-                effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
-                database -> lanes.values().forEach(lane -> lane.listeners().missedMessages(database)),
-                requestTimeoutMillis());
         replica.onEffects(
                 effects -> gate.take(effects, replica.residences()),
                 () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
@@ -207,6 +207,7 @@ public final class Router {
      */
     public void tend() {
         layouts.tend();
+        routes.forEach(GroupRoute::noteApplied);
         usersFromLeader.ask();
         sessions.tend();
         metering.tend();

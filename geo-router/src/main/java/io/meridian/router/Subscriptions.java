@@ -63,13 +63,17 @@ final class Subscriptions implements Session.Subscribing {
     }
 
     /**
-     * Whether the session's messages are in this group's log, or were before a move: this node may not have had the
-     * last ones.
+     * Whether a gap in a group's effects may have had messages for the session: they are in that group's log, or were
+     * until a move whose fence this node had not reached.
+     *
+     * @param appliedBefore an index that was applied here before the gap
      */
-    boolean isOf(GroupRoute route) {
+    boolean mayHaveMissed(GroupRoute route, long appliedBefore) {
         Layout layout = session.routing().newest().layout();
         return layout.has(route.name())
-                || layout.fences().stream().anyMatch(fence -> fence.group().equals(route.name()));
+                || layout.fences().stream()
+                        .anyMatch(fence -> fence.group().equals(route.name())
+                                && route.replica().floorOf(fence.incarnation(), fence.index()) > appliedBefore);
     }
 
     /** Whether these permissions allow all that the session has subscribed to. */

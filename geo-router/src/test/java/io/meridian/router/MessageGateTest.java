@@ -3,17 +3,14 @@ package io.meridian.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.Reply;
-import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Effect;
 import io.meridian.engine.keyspace.KeyEvent;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
-import io.meridian.engine.testing.Bundles;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.router.testing.ManualTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** A database has moved from us/0 to eu/0, and this node's replica of us/0 has not applied its fence yet. */
@@ -60,15 +58,7 @@ final class MessageGateTest {
         assertThat(heard).containsExactly(CHANGE, message(1, "other"));
         heard.clear();
 
-        Bundle any = new Bundle(1, 1);
-        Bundles.write(any, 0, 0, Args.of("SET", "k", "v"));
-        old.submit(any, new Bundle.Completion() {
-            @Override
-            public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {}
-
-            @Override
-            public void failed(Bundle.Outcome outcome, String reason) {}
-        });
+        old.applyOne();
 
         assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "a"));
         gate.take(List.of(message(0, "c")), residences);
@@ -101,5 +91,49 @@ final class MessageGateTest {
 
         assertThat(missed.availablePermits()).isOne();
         assertThat(heard).isEmpty();
+    }
+
+    /** It has moved on from eu/0 to ap/0. */
+    @Nested
+    final class AfterASecondMove {
+        private final ManualTime time = new ManualTime();
+        private final EngineReplica first = new EngineReplica("us/0", "here", time.loop());
+        private final EngineReplica second = new EngineReplica("eu/0", "here", time.loop());
+        private final Layout last = layout.moved(Bytes.EMPTY, "ap/0")
+                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, 1))
+                .with(new Layout.Fence("ap/0", EngineReplica.INCARNATION, 1));
+        private final Map<Integer, Residence> ofThird =
+                Map.of(0, new Residence("ap/0", last, last, Residence.Stage.SETTLED, 1, 0));
+        private final MessageGate ofNode = new MessageGate(
+                group -> Optional.of(group.equals("us/0") ? first : second),
+                heard::addAll,
+                _ -> missed.release(),
+                60_000);
+
+        @Test
+        void theThirdGroupWaitsForTheFirstToo() {
+            reachFence(second);
+            ofNode.take(List.of(message(0, "m3")), ofThird);
+            ofNode.take(List.of(message(0, "m1")), Map.of());
+            reachFence(first);
+
+            assertThat(heard).containsExactly(message(0, "m1"), message(0, "m3"));
+        }
+
+        @Test
+        void theOlderMessagesPassFirstThoughTheNewerOnesHaveWaitedLonger() {
+            ofNode.take(List.of(message(0, "m3")), ofThird);
+            ofNode.take(List.of(message(0, "m2")), residences);
+            reachFence(second);
+            ofNode.take(List.of(message(0, "m1")), Map.of());
+            reachFence(first);
+
+            assertThat(heard).containsExactly(message(0, "m1"), message(0, "m2"), message(0, "m3"));
+        }
+
+        private void reachFence(EngineReplica replica) {
+            replica.applyOne();
+            time.settle();
+        }
     }
 }

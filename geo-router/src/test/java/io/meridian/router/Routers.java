@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Routers of one group, whose other nodes and time are the test's. */
+/** Routers whose other nodes and time are the test's. */
 final class Routers {
     private Routers() {}
 
@@ -52,10 +52,21 @@ final class Routers {
             ManualTime time,
             LongSupplier ids,
             Credentials credentials) {
+        return of(settings, topology, Map.of(replica.group(), replica), peers, time, ids, credentials);
+    }
+
+    static Router of(
+            Router.Settings settings,
+            Topology topology,
+            Map<String, Replica> replicas,
+            Peers peers,
+            ManualTime time,
+            LongSupplier ids,
+            Credentials credentials) {
         return new Router(
                 settings,
                 topology,
-                Map.of(replica.group(), replica),
+                replicas,
                 credentials,
                 peers,
                 new RouterHost(),

@@ -104,13 +104,11 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
     }
 
-    /** The fence of the group from which another has got keys by the last move; empty where it has got none by that. */
-    public Optional<Fence> fenceOfGiverTo(String group) {
-        int count = fences.size();
+    /** The fences that are older than a group's own: those of its sources, and of theirs. None where it has none. */
+    public List<Fence> fencesBefore(String group) {
         // A move adds that of its source, and then that of its target.
-        return count >= 2 && fences.getLast().group.equals(group)
-                ? Optional.of(fences.get(count - 2))
-                : Optional.empty();
+        int own = fences.stream().map(Fence::group).toList().indexOf(group);
+        return fences.subList(0, Math.max(0, own));
     }
 
     /** The group that has got keys since an earlier layout; empty where none has. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.testing;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Moment;
 import io.meridian.engine.Reply;
@@ -17,13 +18,17 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Name;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.engine.testing.Bundles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -38,6 +43,9 @@ public final class EngineReplica implements Replica, AutoCloseable {
     /** What it is of, unless a test says otherwise. */
     public static final long INCARNATION = 7;
 
+    private static final long OWN_ORIGIN = 1L << 40;
+
+    private final AtomicLong ownBundles = new AtomicLong();
     private final String group;
     private final String node;
     private final GroupState state;
@@ -65,6 +73,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     private volatile long silenceMillis;
     private volatile long laterStalenessMillis = -1;
     private volatile long clockAheadMillis;
+    private volatile Map<Integer, Residence> residences = Map.of();
 
     private final KeyWatches watches;
     private final List<Consumer<List<Effects.Effect>>> effectListeners = new CopyOnWriteArrayList<>();
@@ -164,6 +173,31 @@ public final class EngineReplica implements Replica, AutoCloseable {
     public void missSome() {
         watches.missedSome();
         missedListeners.forEach(Runnable::run);
+    }
+
+    /** Has one more entry applied, which publishes to the channel "news" of database 0. */
+    public void applyOne() {
+        Bundle bundle = new Bundle(OWN_ORIGIN, ownBundles.incrementAndGet());
+        Bundles.write(bundle, 0, 0, Args.of("PUBLISH", "news", "hello"));
+        submit(bundle, new Bundle.Completion() {
+            @Override
+            public void applied(Reply[] replies, long ofIncarnation, long index, boolean isRepetition) {}
+
+            @Override
+            public void failed(Bundle.Outcome outcome, String reason) {
+                throw new AssertionError(reason);
+            }
+        });
+    }
+
+    /** What it says that it holds of database 0. */
+    public void reside(Residence residence) {
+        residences = Map.of(0, residence);
+    }
+
+    @Override
+    public Map<Integer, Residence> residences() {
+        return residences;
     }
 
     /** How many wait for an index. */
