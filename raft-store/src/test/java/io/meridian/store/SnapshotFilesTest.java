@@ -11,9 +11,15 @@ import com.google.protobuf.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -69,6 +75,20 @@ final class SnapshotFilesTest {
         alone.applier.onSnapshotSave(new Writer(directory, null), told::add);
 
         assertThat(told).map(Status::isOk).containsExactly(false, true);
+    }
+
+    @Test
+    void aLoadHasAThreadForEachCore() throws Exception {
+        int count = Runtime.getRuntime().availableProcessors();
+        CountDownLatch running = new CountDownLatch(count);
+        Callable<Boolean> meet = () -> {
+            running.countDown();
+            return running.await(10, TimeUnit.SECONDS);
+        };
+
+        try (ExecutorService cores = SnapshotFiles.cores()) {
+            assertThat(cores.invokeAll(Collections.nCopies(count, meet))).allMatch(Future::resultNow);
+        }
     }
 
     /** Takes the file, or fails at it. */

@@ -64,6 +64,28 @@ final class SnapshotTest {
         }
     }
 
+    @Test
+    void afterALargeSnapshotTheNextIsDueLater() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            cluster.tuning(StoreTuning.of(400, new SnapshotCadence(64 << 10, 1 << 30, 100, 30 * 60_000L))
+                    .withFreeBytesMin(0));
+            cluster.startAll();
+            TestClient client = new TestClient();
+            fill(client, cluster, 400, 20_000);
+            Replica replica = cluster.replica("a");
+            awaitSnapshot(replica);
+            long saved = replica.counters().snapshotsSaved();
+
+            fill(client, cluster, 20, 20_000);
+            // Nothing tells that no snapshot is begun; one that is due begins a second after the last.
+            Thread.sleep(2_000);
+            assertThat(replica.counters().snapshotsSaved()).isEqualTo(saved);
+
+            fill(client, cluster, 450, 20_000);
+            eventually("the next one is saved", () -> replica.counters().snapshotsSaved() > saved);
+        }
+    }
+
     /** A start would run them again. */
     @Test
     void shortEntriesThatTakeLongToApplyAreWorthASnapshotToo() throws Exception {

@@ -26,6 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +78,34 @@ class SnapshotTest {
 
             assertThat(load(save(state)).digest()).isEqualTo(after);
         }
+    }
+
+    @Test
+    void blocksAreDecodedSideBySideAndGiveTheSameState() throws IOException {
+        GroupState state = GroupState.begun(AllCommands.TABLE, 1, 9);
+        Keyspace space = state.keyspace(0, 0, new Moment(1, millis, 1));
+        for (int i = 0; i < 2_000; i++) {
+            space.put(Bytes.of("key" + i), new StringValue(Bytes.of("x".repeat(500))), Keyspace.NEVER);
+        }
+        byte[] file = save(state).toArray();
+        // No block is decoded before another thread has one too.
+        CountDownLatch begun = new CountDownLatch(2);
+        AtomicBoolean wasAlone = new AtomicBoolean();
+        Executor decoders = block -> Thread.ofPlatform().start(() -> {
+            begun.countDown();
+            try {
+                wasAlone.compareAndSet(false, !begun.await(10, TimeUnit.SECONDS));
+            } catch (InterruptedException _) {
+                wasAlone.set(true);
+            }
+            block.run();
+        });
+
+        GroupState loaded = SnapshotReader.read(new ByteArrayInputStream(file), AllCommands.TABLE, decoders);
+
+        assertThat(begun.getCount()).isZero();
+        assertThat(wasAlone).isFalse();
+        assertThat(loaded.digest()).isEqualTo(load(file).digest()).isEqualTo(state.digest());
     }
 
     private void change(GroupState state, Random random, int keys) {
