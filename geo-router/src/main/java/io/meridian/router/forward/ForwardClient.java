@@ -122,9 +122,8 @@ public final class ForwardClient implements Peers, AutoCloseable {
     }
 
     private void sweep() {
-        long oldest = System.nanoTime() - callNanosMax;
         for (ForwardLink link : links.values()) {
-            link.giveUpBefore(oldest);
+            link.giveUpOlderThan(callNanosMax);
             link.endUnwelcomed();
         }
     }

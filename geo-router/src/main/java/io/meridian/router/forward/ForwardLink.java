@@ -452,11 +452,13 @@ final class ForwardLink {
                 .onError(Status.CANCELLED.withDescription("not welcomed").asRuntimeException());
     }
 
-    void giveUpBefore(long nanos) {
+    /** Fails the requests that have waited longer for their answers, but for the patient ones. */
+    void giveUpOlderThan(long nanos) {
+        long now = clock.getAsLong();
         List<Call> late = new ArrayList<>();
         synchronized (lock) {
             calls.values().removeIf(call -> {
-                boolean tooOld = call.sentNanos - nanos < 0 && !call.isPatient();
+                boolean tooOld = now - call.sentNanos > nanos && !call.isPatient();
                 if (tooOld) {
                     late.add(call);
                     bytes -= call.bytes;

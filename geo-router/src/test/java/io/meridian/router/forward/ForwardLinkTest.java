@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** How soon a link opens a stream again, by a clock that the test moves. */
+/** How soon a link opens a stream again and gives up a request, by a clock that the test moves. */
 class ForwardLinkTest {
     private final List<Opened<?, ?>> streams = new ArrayList<>();
     private long nowMillis;
@@ -48,6 +48,22 @@ class ForwardLinkTest {
         link.endPause();
 
         assertThat(pausesOfRefusals(2)).containsExactly(0L, 50L);
+    }
+
+    @Test
+    void aRequestIsGivenUpByItsAge() {
+        List<String> outcomes = new ArrayList<>();
+        nowMillis = 5_000;
+        var _ = link.send(
+                ForwardRequest.newBuilder(), new ForwardLink.AppliedCall(() -> {}, () -> outcomes.add("unknown")));
+
+        nowMillis += 1_000;
+        link.giveUpOlderThan(TimeUnit.SECONDS.toNanos(1));
+        assertThat(outcomes).isEmpty();
+
+        nowMillis++;
+        link.giveUpOlderThan(TimeUnit.SECONDS.toNanos(1));
+        assertThat(outcomes).containsExactly("unknown");
     }
 
     /** Refuses so many streams, and gives the pause before each. */
