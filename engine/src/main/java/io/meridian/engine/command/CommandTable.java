@@ -225,7 +225,8 @@ public final class CommandTable {
                 bytes |= (array[start + i] & 0xFFL) << (Byte.SIZE * i);
             }
         }
-        // All eight at once: a sum sets the highest bit of each byte that is from 'a' on, the other of each beyond 'z'.
+        // Upper-cases all eight at once: bit 7 of a byte is set in fromA if it is at least 'a', in beyondZ if above
+        // 'z'; shifted by two it is the case bit, 0x20.
         long low = bytes & (0x7F * EACH_BYTE);
         long fromA = low + (0x80 - 'a') * EACH_BYTE;
         long beyondZ = low + (0x7F - 'z') * EACH_BYTE;

@@ -61,8 +61,9 @@ public final class JsonReads {
                 space = option(words);
             } else if (words.take("FORMAT")) {
                 throw new CommandException(NO_FORMAT);
-            } else if (!words.take("NOESCAPE")) {
-                // NOESCAPE is taken and without effect, as in RedisJSON: characters beyond ASCII are never escaped.
+            } else if (words.take("NOESCAPE")) {
+                // Without effect, as in RedisJSON: characters beyond ASCII are never escaped.
+            } else {
                 paths.add(Documents.path(words.next()));
             }
         }
