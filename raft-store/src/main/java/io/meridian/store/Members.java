@@ -219,7 +219,7 @@ public final class Members {
             folder.enterEpoch(epoch.getNumber(), 0);
             if (last.getIndex() > 0) {
                 LOG.info(
-                        "group {} was failed over, and has all that this node has of it, up to entry {}: nothing is set aside",
+                        "group {} was failed over and kept all of this node's entries, up to {}: nothing is set aside",
                         replica.group(),
                         last.getIndex());
             }

@@ -332,7 +332,7 @@ public final class TopologyEdit {
                         .sorted(Comparator.comparing(node -> !preferred.contains(node.name())))
                         .toList();
         if (all.isEmpty()) {
-            throw new RefusedException(Unknown.region(region, before));
+            throw new RefusedException(UnknownName.region(region, before));
         }
         List<NodeId> chosen = all.stream().filter(isThere).limit(count).toList();
         if (chosen.size() <= Math.min(count, all.size()) / 2) {
@@ -447,13 +447,13 @@ public final class TopologyEdit {
         return next.getNodesBuilderList().stream()
                 .filter(node -> node.getName().equals(id.name()))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(Unknown.node(id.name(), before)));
+                .orElseThrow(() -> new RefusedException(UnknownName.node(id.name(), before)));
     }
 
     private GroupRecord.Builder group(GroupId id) throws RefusedException {
         return next.getGroupsBuilderList().stream()
                 .filter(group -> group.getId().equals(id.toString()))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(Unknown.group(id, before)));
+                .orElseThrow(() -> new RefusedException(UnknownName.group(id, before)));
     }
 }

@@ -69,11 +69,11 @@ final class TopologyEditTest {
     @Test
     void aMistypedNameIsAnsweredWithThoseThatThereAre() {
         assertThatThrownBy(() -> edit.vote(US_0, new NodeId("aa"), true))
-                .hasMessageContaining("no node aa, but: a, b, c");
+                .hasMessageContaining("no node aa; it has: a, b, c");
         assertThatThrownBy(() -> edit.vote(new GroupId(US, 7), new NodeId("a"), true))
-                .hasMessageEndingWith("no group us/7, but: eu/0, us/0");
+                .hasMessageEndingWith("no group us/7; it has: eu/0, us/0");
         assertThatThrownBy(() -> edit.moveHome(US_0, new RegionId("ue"), _ -> true))
-                .hasMessageEndingWith("no region ue, but: eu, us");
+                .hasMessageEndingWith("no region ue; it has: eu, us");
     }
 
     @Test

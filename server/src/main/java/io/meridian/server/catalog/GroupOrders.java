@@ -9,7 +9,7 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
-import io.meridian.router.topology.Unknown;
+import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
@@ -71,7 +71,7 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Function<Gr
 
     private static void requireRegion(RegionId region, Topology topology) throws RefusedException {
         if (topology.nodesOf(region).isEmpty()) {
-            throw new RefusedException(Unknown.region(region, topology));
+            throw new RefusedException(UnknownName.region(region, topology));
         }
     }
 }

@@ -204,7 +204,7 @@ public final class MoveOrders {
     private Database database(String name) {
         return config.catalog()
                 .find(name)
-                .orElseThrow(() -> new IllegalArgumentException("there is no database " + name + ", but: "
+                .orElseThrow(() -> new IllegalArgumentException("the cluster has no database " + name + "; it has: "
                         + config.catalog().databases().stream()
                                 .map(Database::name)
                                 .collect(Collectors.joining(", "))));

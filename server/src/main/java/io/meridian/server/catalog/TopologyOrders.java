@@ -13,7 +13,7 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
-import io.meridian.router.topology.Unknown;
+import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
@@ -83,7 +83,7 @@ public final class TopologyOrders {
                 HostPort.parse(request.one("peer")));
         return changes.make(wish(request, "add node " + node.id() + " to " + node.region()), (edit, _) -> {
             if (edit.now().nodesOf(node.region()).isEmpty()) {
-                throw new RefusedException(Unknown.region(node.region(), edit.now()) + "; see 'admin add-region'");
+                throw new RefusedException(UnknownName.region(node.region(), edit.now()) + "; see 'admin add-region'");
             }
             edit.addNode(node);
             if (request.has("voter")) {
@@ -115,7 +115,7 @@ public final class TopologyOrders {
 
     private static RegionId regionOf(NodeId node, Topology topology) throws RefusedException {
         return topology.regionOf(node.name())
-                .orElseThrow(() -> new RefusedException(Unknown.node(node.name(), topology)));
+                .orElseThrow(() -> new RefusedException(UnknownName.node(node.name(), topology)));
     }
 
     private Outcome removeNode(Order.Request request) {
@@ -256,12 +256,12 @@ public final class TopologyOrders {
         if (request.has("from")) {
             RegionId from = new RegionId(request.one("from"));
             if (topology.nodesOf(from).isEmpty()) {
-                throw new RefusedException(Unknown.region(from, topology));
+                throw new RefusedException(UnknownName.region(from, topology));
             }
         } else {
             GroupId group = GroupId.parse(request.one("group"));
             if (topology.findGroup(group).isEmpty()) {
-                throw new RefusedException(Unknown.group(group, topology));
+                throw new RefusedException(UnknownName.group(group, topology));
             }
         }
     }

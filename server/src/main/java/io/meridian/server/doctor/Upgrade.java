@@ -4,7 +4,7 @@ package io.meridian.server.doctor;
 import io.meridian.proto.Checkup;
 import io.meridian.proto.ReplicaCheckup;
 import io.meridian.router.topology.Group;
-import io.meridian.router.topology.Unknown;
+import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.admin.Table;
@@ -35,7 +35,7 @@ record Upgrade(Checkups checkups) {
 
     private Outcome mayRestart(String node) {
         if (!checkups.nodes().contains(node)) {
-            return Outcome.refused(Unknown.node(node, checkups.topology()));
+            return Outcome.refused(UnknownName.node(node, checkups.topology()));
         }
         return objection(node)
                 .map(why -> new Outcome(Outcome.State.FAILED, "node " + node + " may not be restarted now: " + why))

@@ -2,7 +2,7 @@
 package io.meridian.server.node;
 
 import io.meridian.router.topology.Topology;
-import io.meridian.router.topology.Unknown;
+import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
@@ -42,7 +42,7 @@ record ReplicaOrders(String self, Store store, Supplier<Topology> topology) {
 
     static String whyNoVoter(String name, Topology topology) {
         return topology.regionOf(name).isEmpty()
-                ? Unknown.node(name, topology)
+                ? UnknownName.node(name, topology)
                 : "node " + name
                         + " votes in no group, and a learner needs no replacing: started with an empty data directory, it copies all by itself";
     }

@@ -61,7 +61,8 @@ final class LostRegionIT {
                 Await.until(
                         "a node that keeps its replica says so",
                         () -> logged.list.stream()
-                                .anyMatch(line -> line.getFormattedMessage().contains("ap/0 was failed over")));
+                                .anyMatch(line ->
+                                        line.getFormattedMessage().contains("ap/0 was failed over and kept all")));
             } finally {
                 members.detachAppender(logged);
                 members.setLevel(level);

@@ -22,7 +22,7 @@ final class ReplicaOrdersTest {
         edit.addNode(node("us-2"));
 
         assertThat(ReplicaOrders.whyNoVoter("us2", edit.now()))
-                .isEqualTo("the cluster has no node us2, but: us-1, us-2");
+                .isEqualTo("the cluster has no node us2; it has: us-1, us-2");
         assertThat(ReplicaOrders.whyNoVoter("us-2", edit.now())).contains("a learner needs no replacing");
     }
 

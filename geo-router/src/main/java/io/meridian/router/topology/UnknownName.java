@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells an operator that a topology lacks a name, and which ones it has: most often the name is mistyped. */
-public final class Unknown {
-    private Unknown() {}
+public final class UnknownName {
+    private UnknownName() {}
 
     public static String node(String name, Topology topology) {
         return words("node " + name, topology.nodes().stream().map(NodeAddress::id));
@@ -21,7 +21,7 @@ public final class Unknown {
     }
 
     private static String words(String missing, Stream<?> known) {
-        return "the cluster has no " + missing + ", but: "
+        return "the cluster has no " + missing + "; it has: "
                 + known.map(Object::toString).sorted().collect(Collectors.joining(", "));
     }
 }
