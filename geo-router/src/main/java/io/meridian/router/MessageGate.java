@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -35,6 +37,9 @@ final class MessageGate {
     // What waits, by database: the lowest generation first, and never an empty list.
     private final Map<Integer, List<Held>> held = new HashMap<>();
 
+    // Fences that later messages have not waited for. What their groups published before them comes too late.
+    private final Map<Origin, Layout.Fence> overtaken = new ConcurrentHashMap<>();
+
     private record Origin(int database, String group) {}
 
     /** The messages that one group has published by one generation of the layout. */
@@ -43,7 +48,7 @@ final class MessageGate {
         final long generation;
         final List<Effect> messages = new ArrayList<>();
         long bytes;
-        int awaitedFences;
+        final List<Layout.Fence> awaited = new ArrayList<>();
 
         Held(String group, long generation) {
             this.group = group;
@@ -72,7 +77,10 @@ final class MessageGate {
      *
      * @param residences the group's, as that entry has left them
      */
-    void take(List<Effect> effects, Map<Integer, Residence> residences) {
+    void take(String group, List<Effect> all, Map<Integer, Residence> residences) {
+        List<Effect> effects = overtaken.isEmpty()
+                ? all
+                : all.stream().filter(effect -> !isOvertaken(group, effect)).toList();
         if (residences.isEmpty() || effects.stream().noneMatch(Message.class::isInstance)) {
             listeners.accept(effects);
             return;
@@ -90,6 +98,33 @@ final class MessageGate {
         }
         // Outside of the monitor: another group's applier may answer, and that holds locks of its own.
         waits.forEach(Runnable::run);
+    }
+
+    /** Whether it is a message that later ones have passed. Who had subscribed before it was disconnected for that. */
+    private boolean isOvertaken(String group, Effect effect) {
+        Origin origin = new Origin(effect.database(), group);
+        Layout.Fence fence = effect instanceof Message ? overtaken.get(origin) : null;
+        if (fence == null) {
+            return false;
+        }
+        boolean isLate = replicaBefore(fence).isPresent();
+        if (!isLate) {
+            overtaken.remove(origin, fence);
+        }
+        return isLate;
+    }
+
+    /** This node's replica of a fence's group, if it has yet to reach the fence. */
+    private Optional<Replica> replicaBefore(Layout.Fence fence) {
+        return replicas.apply(fence.group())
+                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) > replica.appliedIndex());
+    }
+
+    private void overtake(int database, Layout.Fence fence) {
+        overtaken.merge(
+                new Origin(database, fence.group()),
+                fence,
+                (one, other) -> one.incarnation() == other.incarnation() && one.index() > other.index() ? one : other);
     }
 
     private boolean holds(Message message, Residence residence, List<Runnable> waits) {
@@ -132,22 +167,25 @@ final class MessageGate {
     }
 
     private void await(int database, Residence residence, Layout.Fence fence, List<Runnable> waits) {
-        Replica source = replicas.apply(fence.group()).orElse(null);
-        // A replica that has stopped is not waited for: its subscribers were disconnected when it stopped.
-        if (source == null
-                || !source.isLive()
-                || source.floorOf(fence.incarnation(), fence.index()) <= source.appliedIndex()) {
+        Replica source = replicaBefore(fence).orElse(null);
+        if (source == null) {
+            return;
+        }
+        // One that has stopped is not waited for: its subscribers were disconnected then. One that is starting is.
+        if (source.stoppage().isPresent()) {
+            overtake(database, fence);
             return;
         }
         Held waiting = heldOf(database, residence);
-        waiting.awaitedFences++;
+        waiting.awaited.add(fence);
         waits.add(() -> {
-            var _ = source.whenApplied(fence.index(), patienceMillis, isApplied -> ended(database, waiting, isApplied));
+            var _ = source.whenApplied(
+                    fence.index(), patienceMillis, isApplied -> ended(database, waiting, fence, isApplied));
         });
     }
 
     /** Notes that the wait for one fence is over. */
-    private synchronized void ended(int database, Held waiting, boolean isApplied) {
+    private synchronized void ended(int database, Held waiting, Layout.Fence fence, boolean isApplied) {
         List<Held> all = held.get(database);
         if (all == null || !all.contains(waiting)) {
             return;
@@ -156,9 +194,9 @@ final class MessageGate {
             drop(database);
             return;
         }
-        waiting.awaitedFences--;
+        waiting.awaited.remove(fence);
         for (Held one : List.copyOf(all)) {
-            if (one.awaitedFences == 0 && one.generation == all.getFirst().generation) {
+            if (one.awaited.isEmpty() && one.generation == all.getFirst().generation) {
                 all.remove(one);
                 listeners.accept(one.messages);
             }
@@ -169,7 +207,9 @@ final class MessageGate {
     }
 
     private void drop(int database) {
-        held.remove(database);
+        for (Held one : Objects.requireNonNull(held.remove(database))) {
+            one.awaited.forEach(fence -> overtake(database, fence));
+        }
         missed.accept(database);
     }
 }

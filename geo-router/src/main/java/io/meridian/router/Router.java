@@ -188,7 +188,7 @@ public final class Router {
     private GroupRoute newRoute(Group group, Replica replica) {
         GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
         replica.onEffects(
-                effects -> gate.take(effects, replica.residences()),
+                effects -> gate.take(route.name(), effects, replica.residences()),
                 () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
                 interests);
         replica.onLeaderChange(() -> {

@@ -53,32 +53,70 @@ final class MessageGateTest {
 
     @Test
     void itsMessagesWaitForTheFenceAndNothingElseDoes() throws InterruptedException {
-        gate.take(List.of(message(0, "a"), CHANGE, message(1, "other")), residences);
-        gate.take(List.of(message(0, "b")), residences);
+        gate.take("eu/0", List.of(message(0, "a"), CHANGE, message(1, "other")), residences);
+        gate.take("eu/0", List.of(message(0, "b")), residences);
         assertThat(heard).containsExactly(CHANGE, message(1, "other"));
         heard.clear();
 
         old.applyOne();
 
         assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "a"));
-        gate.take(List.of(message(0, "c")), residences);
+        gate.take("eu/0", List.of(message(0, "c")), residences);
         assertThat(heard).containsExactly(message(0, "b"), message(0, "c"));
     }
 
     @Test
     void subscribersAreToldOnceWhereTheFenceNeverComes() throws Exception {
-        gate.take(List.of(message(0, "a")), residences);
+        gate.take("eu/0", List.of(message(0, "a")), residences);
 
         applier.submit(() -> old.giveUpWaitingFor(60_000)).get();
 
         assertThat(missed.availablePermits()).isOne();
-        gate.take(List.of(message(0, "b")), residences);
+        gate.take("eu/0", List.of(message(0, "b")), residences);
         assertThat(heard).containsExactly(message(0, "b"));
+    }
+
+    @Test
+    void aReplicaThatIsStillStartingIsWaitedFor() throws InterruptedException {
+        old.serve(false);
+        gate.take("eu/0", List.of(message(0, "new")), residences);
+        old.serve(true);
+        gate.take("us/0", List.of(message(0, "old")), Map.of());
+        old.applyOne();
+
+        assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "old"));
+        assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "new"));
+    }
+
+    @Test
+    void oldMessagesAreDroppedOnceLaterOnesHaveNotWaitedForThem() throws Exception {
+        gate.take("eu/0", List.of(message(0, "dropped")), residences);
+        applier.submit(() -> old.giveUpWaitingFor(60_000)).get();
+        gate.take("eu/0", List.of(message(0, "new")), residences);
+
+        gate.take("us/0", List.of(message(0, "old"), CHANGE, message(1, "other")), Map.of());
+        old.applyOne();
+        applier.submit(() -> {}).get();
+        gate.take("us/0", List.of(message(0, "behind the fence")), Map.of());
+
+        assertThat(heard)
+                .containsExactly(message(0, "new"), CHANGE, message(1, "other"), message(0, "behind the fence"));
+    }
+
+    @Test
+    void soTheyAreWhereTheirReplicaHadStoppedAndGoesOn() {
+        old.hinder("has no space");
+        gate.take("eu/0", List.of(message(0, "new")), residences);
+
+        gate.take("us/0", List.of(message(0, "old")), Map.of());
+
+        assertThat(heard).containsExactly(message(0, "new"));
     }
 
     @Test
     void theGroupThatHasGivenKeysAwayWaitsForNobody() {
         gate.take(
+                "us/0",
                 List.of(message(0, "a")),
                 Map.of(0, new Residence("us/0", layout, layout, Residence.Stage.SETTLED, 1, 0)));
 
@@ -87,7 +125,7 @@ final class MessageGateTest {
 
     @Test
     void soTheyAreWhereTooMuchWaits() {
-        gate.take(List.of(message(0, "x".repeat(17 << 20))), residences);
+        gate.take("eu/0", List.of(message(0, "x".repeat(17 << 20))), residences);
 
         assertThat(missed.availablePermits()).isOne();
         assertThat(heard).isEmpty();
@@ -113,8 +151,8 @@ final class MessageGateTest {
         @Test
         void theThirdGroupWaitsForTheFirstToo() {
             reachFence(second);
-            ofNode.take(List.of(message(0, "m3")), ofThird);
-            ofNode.take(List.of(message(0, "m1")), Map.of());
+            ofNode.take("ap/0", List.of(message(0, "m3")), ofThird);
+            ofNode.take("us/0", List.of(message(0, "m1")), Map.of());
             reachFence(first);
 
             assertThat(heard).containsExactly(message(0, "m1"), message(0, "m3"));
@@ -122,10 +160,10 @@ final class MessageGateTest {
 
         @Test
         void theOlderMessagesPassFirstThoughTheNewerOnesHaveWaitedLonger() {
-            ofNode.take(List.of(message(0, "m3")), ofThird);
-            ofNode.take(List.of(message(0, "m2")), residences);
+            ofNode.take("ap/0", List.of(message(0, "m3")), ofThird);
+            ofNode.take("eu/0", List.of(message(0, "m2")), residences);
             reachFence(second);
-            ofNode.take(List.of(message(0, "m1")), Map.of());
+            ofNode.take("us/0", List.of(message(0, "m1")), Map.of());
             reachFence(first);
 
             assertThat(heard).containsExactly(message(0, "m1"), message(0, "m2"), message(0, "m3"));
