@@ -314,7 +314,11 @@ final class Introductions {
             hasPlace = true;
             isLockedOut = false;
         } else if (seat != 0) {
-            isLockedOut = place == Place.PLACE_LOST || (isLockedOut && place == Place.PLACE_UNKNOWN);
+            if (place == Place.PLACE_LOST) {
+                lockOut("the leader");
+            } else if (place != Place.PLACE_UNKNOWN) {
+                isLockedOut = false;
+            }
         } else if (place == Place.PLACE_NEEDS_SEAT) {
             isToldToTakeSeat = true;
         } else if (place == Place.PLACE_LOST && seats.wanted().founders().contains(self.node())) {
@@ -345,19 +349,26 @@ final class Introductions {
         }
         try {
             folder.takeSeat();
+            lockOut("node " + voter);
+        } catch (IOException failed) {
+            // The replica asks again with the next tick.
+            LOG.warn("{} cannot be written: {}", folder.directory(), failed.toString());
+        }
+    }
+
+    /** Notes that the disk was lost, and says so once, whoever has told of it. */
+    private void lockOut(String witness) {
+        if (!isLockedOut) {
             isLockedOut = true;
             LOG.error(
-                    "group {}: node {} remembers another replica on node {}: its disk was lost, and with it what it"
+                    "group {}: {} remembers another replica on node {}: its disk was lost, and with it what it"
                             + " had promised. It takes no part until an operator lets it in as a new one, with"
                             + " 'bin/meridian admin replace-node {}'. If the old data directory is still there, stop"
                             + " the node and put that back instead",
                     group,
-                    voter,
+                    witness,
                     self.node(),
                     self.node());
-        } catch (IOException failed) {
-            // The replica asks again with the next tick.
-            LOG.warn("{} cannot be written: {}", folder.directory(), failed.toString());
         }
     }
 
