@@ -35,7 +35,8 @@ final class HotKeyDrill implements Drill {
             signs.awaitFinding(node, finding, node);
             site.redisCli(node, start.line());
             signs.awaitRise(node, commands, MANY, "kind=\"read\"");
-            Signs.require(site.redisCli(node, get.line()), "by-cpu-time-us\n" + KEY + "\n");
+            // Not by processor time: one pause of the node during another key's command would put that one first.
+            Signs.require(site.redisCli(node, get.line()), "by-net-bytes\n" + KEY + "\n");
         }
         keep(site, node);
 
