@@ -41,6 +41,9 @@ final class LeftOvers {
     /** The group has given keys away by a move that the catalog has ended without a switch. */
     record Left(Residence residence) implements LeftOver {}
 
+    /** The layout that holds gives the group keys that never arrived there; only an operator can help. */
+    record Lacking() implements LeftOver {}
+
     /** What is to be done now, and where. */
     record Turn(Place place, LeftOver leftOver) {}
 
@@ -78,11 +81,12 @@ final class LeftOvers {
                 && residence.next().generation() > holding.generation()) {
             return Optional.of(new Left(residence));
         }
+        if (!isUntidy(database, own.group(), residence) || !doOthersServe(database, own.group(), groups)) {
+            return Optional.empty();
+        }
         // A group refuses a layout that gives it keys which never arrived there, however often it is asked.
         boolean mayAdopt = residence == null || !holding.givesMore(own.group(), residence.next());
-        return mayAdopt && isUntidy(database, own.group(), residence) && doOthersServe(database, own.group(), groups)
-                ? Optional.of(new Untidy(holding))
-                : Optional.empty();
+        return Optional.of(mayAdopt ? new Untidy(holding) : new Lacking());
     }
 
     /** Whether a group has not heard of the layout that holds, or still has keys that are another's. */

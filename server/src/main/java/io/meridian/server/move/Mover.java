@@ -215,6 +215,8 @@ public final class Mover implements AutoCloseable {
         switch (leftOver) {
             case LeftOvers.Left(Residence left) -> takeBack(place.database(), left);
             case LeftOvers.Untidy(Layout holding) -> tidy(place, holding);
+            case LeftOvers.Lacking() ->
+                throw Setback.lasting("group " + place.group() + " is to have keys that never arrived there");
         }
     }
 

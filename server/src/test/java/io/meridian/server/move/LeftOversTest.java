@@ -26,10 +26,12 @@ final class LeftOversTest {
 
     /** Both were failed over to a region that had got the catalog's new layout, but not the copy. */
     @Test
-    void aGroupIsNotAskedToServeKeysThatNeverArrivedAndTheOnlyCopyStays() {
+    void keysThatNeverArrivedAreToldOfAndTheOnlyCopyStays() {
         List<Shown> groups = List.of(shown("us/0", BEFORE, Stage.SETTLED), shown("us/1", BEFORE, Stage.ARRIVING));
 
-        assertThat(leftOvers.next(DATABASES, groups)).isEmpty();
+        assertThat(Stream.generate(() -> leftOvers.next(DATABASES, groups).orElseThrow())
+                        .limit(4))
+                .allMatch(turn -> turn.place().group().equals("us/1") && turn.leftOver() instanceof LeftOvers.Lacking);
     }
 
     @Test
