@@ -107,17 +107,14 @@ final class MessageGate {
         if (fence == null) {
             return false;
         }
-        boolean isLate = replicaBefore(fence).isPresent();
+        // A replica shows an entry's index before it tells the effects, and the fence's entry may have messages too.
+        boolean isLate = replicas.apply(group)
+                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) >= replica.appliedIndex())
+                .isPresent();
         if (!isLate) {
             overtaken.remove(origin, fence);
         }
         return isLate;
-    }
-
-    /** This node's replica of a fence's group, if it has yet to reach the fence. */
-    private Optional<Replica> replicaBefore(Layout.Fence fence) {
-        return replicas.apply(fence.group())
-                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) > replica.appliedIndex());
     }
 
     private void overtake(int database, Layout.Fence fence) {
@@ -167,8 +164,8 @@ final class MessageGate {
     }
 
     private void await(int database, Residence residence, Layout.Fence fence, List<Runnable> waits) {
-        Replica source = replicaBefore(fence).orElse(null);
-        if (source == null) {
+        Replica source = replicas.apply(fence.group()).orElse(null);
+        if (source == null || source.floorOf(fence.incarnation(), fence.index()) <= source.appliedIndex()) {
             return;
         }
         // One that has stopped is not waited for: its subscribers were disconnected then. One that is starting is.

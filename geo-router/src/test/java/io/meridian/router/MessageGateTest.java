@@ -97,6 +97,9 @@ final class MessageGateTest {
         gate.take("us/0", List.of(message(0, "old"), CHANGE, message(1, "other")), Map.of());
         old.applyOne();
         applier.submit(() -> {}).get();
+        gate.take("us/0", List.of(message(0, "with the fence")), Map.of());
+        old.applyOne();
+        applier.submit(() -> {}).get();
         gate.take("us/0", List.of(message(0, "behind the fence")), Map.of());
 
         assertThat(heard)
