@@ -70,8 +70,7 @@ class RecursionTest {
             entry("ReplySize", REPLY),
             entry("CommandReplies", ONCE),
             entry("JsonBuilder", ONCE),
-            entry("RdbReader", ONCE),
-            entry("Segment", ONCE));
+            entry("RdbReader", ONCE));
 
     private record Method(String owner, String name, String type) {}
 
