@@ -76,6 +76,8 @@
       </activation>
       <properties>
         <forkCount>3</forkCount>
+        <!-- So FullDiskTest, the longest by far, begins early, and does not run alone at the end. -->
+        <surefire.runOrder>alphabetical</surefire.runOrder>
       </properties>
     </profile>
   </profiles>

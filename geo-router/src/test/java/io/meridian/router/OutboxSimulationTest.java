@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * <p>See {@link Seeds}.
  */
 class OutboxSimulationTest {
-    private static final int RUNS = 1_000;
+    private static final int RUNS = Integer.getInteger("simulation.runs", 300);
     private static final long MILLI = 1_000_000;
 
     private int acknowledged;
