@@ -12,8 +12,9 @@ import java.util.Set;
 
 /** Measures how soon writes show on a learner: a home region of three voters, and a learner in another region. */
 final class LearnerStage implements Stage {
+    private static final int HURRIED_WRITES = 5_000;
     private static final int WARM_UP_WRITES = 300;
-    private static final int WRITES = 700;
+    private static final int WRITES = 2_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Plan plan;
@@ -42,6 +43,7 @@ final class LearnerStage implements Stage {
             Trial writes = new Trial() {
                 @Override
                 public Result run(Duration time) throws IOException, InterruptedException {
+                    Visibility.hurry(writer, reader, HURRIED_WRITES);
                     return Visibility.run(writer, reader, WARM_UP_WRITES);
                 }
 

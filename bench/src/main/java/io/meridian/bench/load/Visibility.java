@@ -25,6 +25,20 @@ public final class Visibility {
      */
     public static Result run(RespClient writer, RespClient reader, int writes)
             throws IOException, InterruptedException {
+        return run(writer, reader, writes, PAUSE_MICROS_MAX);
+    }
+
+    /**
+     * The same without pauses, to warm up. A JVM compiles a method after thousands of calls: at the pace of {@link #run}
+     * it would still be at it after minutes, and the slowest writes would be those that met a compiler.
+     */
+    public static void hurry(RespClient writer, RespClient reader, int writes)
+            throws IOException, InterruptedException {
+        var _ = run(writer, reader, writes, 1);
+    }
+
+    private static Result run(RespClient writer, RespClient reader, int writes, long pauseMicrosMax)
+            throws IOException, InterruptedException {
         Histogram times = new Histogram(NANOS_MAX, 3);
         SplittableRandom random = new SplittableRandom(1);
         String run = Long.toUnsignedString(System.nanoTime());
@@ -43,7 +57,7 @@ public final class Visibility {
                 }
             } while (!isThere);
             times.recordValue(Math.min(NANOS_MAX, seen - acknowledged));
-            TimeUnit.MICROSECONDS.sleep(random.nextLong(PAUSE_MICROS_MAX));
+            TimeUnit.MICROSECONDS.sleep(random.nextLong(pauseMicrosMax));
         }
         double seconds = (System.nanoTime() - started) / 1e9;
         return new Result(writes, seconds, times.getValueAtPercentile(50) / 1e6, times.getValueAtPercentile(99) / 1e6);
