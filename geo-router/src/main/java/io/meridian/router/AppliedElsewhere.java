@@ -54,7 +54,9 @@ final class AppliedElsewhere implements Waits.Wait {
 
     private boolean isHere() {
         Replica own = route.replica();
-        return own.isOf(incarnation) && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
+        return !route.isRemote()
+                && own.isOf(incarnation)
+                && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
     }
 
     /** Of the replies for two groups of a database, the one that holds for both. */
@@ -78,6 +80,9 @@ final class AppliedElsewhere implements Waits.Wait {
     CompletionStage<Reply> in(long wanted, long timeoutMillis) {
         long timeout = timeoutMillis > 0 ? timeoutMillis : router.requestTimeoutMillis();
         for (NodeAddress learner : router.nodesBesideHome(route)) {
+            if (learner.id().name().equals(router.self()) && route.isRemote()) {
+                continue;
+            }
             if (learner.id().name().equals(router.self())) {
                 here = new AppliedWait(lane, route.replica(), floor, timeout, () -> lookHere(learner, wanted));
             } else {

@@ -124,7 +124,8 @@ final class Asking implements Query {
         query = null;
         replica = null;
         // The keys may have come to the group by an entry that this replica has yet to apply.
-        boolean isElsewhere = reply instanceof Reply.Failure && reply.equals(Errors.KEYS_MOVING);
+        // Or the replica has gone from this node since it was looked at.
+        boolean isElsewhere = reply instanceof Reply.Failure && (reply.equals(Errors.KEYS_MOVING) || !of.isServing());
         return isLong || isTooOld || isElsewhere || (metUnsettled && !at.isEventual()) ? null : reply;
     }
 

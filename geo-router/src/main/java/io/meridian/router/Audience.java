@@ -111,6 +111,11 @@ final class Audience {
         return Objects.requireNonNull(held.glob());
     }
 
+    /** Whether a client of a database has subscribed to anything. */
+    boolean isAny(int database) {
+        return interests.keySet().stream().anyMatch(kind -> !of(database, kind).isEmpty());
+    }
+
     List<Bytes> names(int database, Kind kind) {
         return of(database, kind).keySet().stream().map(Channel::name).toList();
     }

@@ -29,6 +29,9 @@ final class AwaitedRead {
     /** How often a read looks whether this node's replica has become young enough for it, before it goes home. */
     private static final long LOOK_MILLIS = 10;
 
+    /** After so long without an answer of the provider, the leader is asked as well. */
+    private static final long PROVIDER_MILLIS = 500;
+
     private final Reads reads;
     private final Router router;
     private final Lane lane;
@@ -42,6 +45,8 @@ final class AwaitedRead {
     // Set on the lane's thread; the thread of a long query reads it to see whether anybody still waits.
     private volatile @Nullable Answer answer;
     private boolean isLong;
+    // Where this node has no replica, the provider and the leader are asked in turns.
+    private boolean isLeadersTurn;
     private @Nullable Future<?> expiry;
     private @Nullable Future<?> patience;
     private @Nullable Future<?> settled;
@@ -100,6 +105,7 @@ final class AwaitedRead {
         answer = null;
         isUnsettled = false;
         isLong = false;
+        isLeadersTurn = false;
         expiry = lane.schedulable(this::expire, router.requestTimeoutMillis());
         if (reads.canReadHere(route, wanted.level())) {
             readHere();
@@ -220,6 +226,36 @@ final class AwaitedRead {
             readHere();
             return;
         }
+        isLeadersTurn = !isLeadersTurn && route.remote().filter(this::ask).isPresent();
+        if (!isLeadersTurn) {
+            askLeader();
+        }
+    }
+
+    /** Sends the read to the provider; false where that may not answer it. */
+    private boolean ask(RemoteReplica remote) {
+        RemoteReplica.Sight sight = remote.sight();
+        if (!reads.mayAsk(sight, wanted.level())) {
+            return false;
+        }
+        Provided landing = new Provided(sight.provider());
+        leader.stayWith(landing);
+        patience = lane.schedulable(this::goHome, PROVIDER_MILLIS);
+        long floor = wanted.level().isEventual() ? 0 : reads.floors().ofAll(route);
+        Peers.ForwardedRead read = new Peers.ForwardedRead(
+                route.name(),
+                wanted.databaseId(),
+                wanted.number(),
+                false,
+                floor,
+                reads.floors().incarnation(route),
+                wanted.args(),
+                new Peers.Awaited(Math.max(floor, remote.awaitedIndex()), router.patienceMillis()));
+        router.peers().read(sight.provider(), read, landing);
+        return true;
+    }
+
+    private void askLeader() {
         String node = route.leader().orElse("");
         if (node.equals(router.self())) {
             // Not even the floor is applied here, or the age matters: a majority has to confirm what is newest. It
@@ -267,6 +303,36 @@ final class AwaitedRead {
                 String region = router.regionOf(node(), route);
                 finish(new Answer(reply, region, node(), shown, floor));
             }
+        }
+    }
+
+    /** The answer of the provider. Its failure says nothing about who leads. */
+    private final class Provided extends Landing {
+        private final long askedNanos = router.nanos();
+
+        Provided(String node) {
+            super(node);
+        }
+
+        @Override
+        public void done(Reply reply, Replica.Shown shown) {
+            long millis = shown.stalenessMillis();
+            // By now what was shown is older by the way back.
+            long age = millis == Long.MAX_VALUE ? millis : millis + (router.nanos() - askedNanos) / 1_000_000;
+            if (wanted.level().allows(age)) {
+                super.done(reply, new Replica.Shown(shown.incarnation(), shown.index(), shown.isWhole(), age));
+            } else {
+                failed("it is too old");
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            lane.run(() -> {
+                if (isLatest()) {
+                    goHome();
+                }
+            });
         }
     }
 

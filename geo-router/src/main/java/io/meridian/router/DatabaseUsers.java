@@ -9,6 +9,7 @@ import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Residence;
+import io.meridian.proto.DatabaseView;
 import io.meridian.router.topology.Consistency;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.User;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -168,9 +170,12 @@ final class DatabaseUsers {
 
     /** Whether the replica cannot tell who the users are now: one that lacks disk space still serves, for hours. */
     private boolean isBehind(Replica from) {
-        return !from.isServing()
-                || !hasThem(from)
-                || from.stalenessMillis() > (isToldByLeader ? NEW_MILLIS : OLD_MILLIS);
+        boolean canTell = from instanceof RemoteReplica remote
+                ? remote.viewOf(database.id()).isPresent()
+                : from.isServing();
+        // A provider's view is up to a second old by itself.
+        long newMillis = from instanceof RemoteReplica ? 2 * NEW_MILLIS : NEW_MILLIS;
+        return !canTell || !hasThem(from) || from.stalenessMillis() > (isToldByLeader ? newMillis : OLD_MILLIS);
     }
 
     /**
@@ -199,7 +204,7 @@ final class DatabaseUsers {
         if (isLate || (isToldByLeader && now.isKnown() && byLeader.equals(told))) {
             return false;
         }
-        now = new Now(true, AclUsers.readFrom(new ByteReader(byLeader)).all(configured));
+        now = decoded(byLeader);
         told = byLeader;
         isToldByLeader = true;
         return true;
@@ -218,15 +223,34 @@ final class DatabaseUsers {
         if (read == count || (isToldByLeader && isBehind(from))) {
             return;
         }
+        if (hasThem(from) && takeFrom(from)) {
+            read = count;
+        } else if (now.isKnown() && !isToldByLeader && !isAwaited(from)) {
+            // Something has changed, and this replica will not tell what.
+            now = new Now(false, now.all());
+        }
+    }
+
+    /** Whether a provider is still being looked for. The users stay as they were, as with a replica that is behind. */
+    private static boolean isAwaited(Replica from) {
+        return from instanceof RemoteReplica && !from.isLive();
+    }
+
+    /** Takes over the users that a replica shows; false where it shows none. */
+    private boolean takeFrom(Replica from) {
+        if (from instanceof RemoteReplica remote) {
+            Optional<DatabaseView> view = remote.viewOf(database.id());
+            view.ifPresent(told -> now = decoded(NewsWire.bytes(told.getUsers())));
+            return view.isPresent();
+        }
         Command.Query users = keys -> {
             now = new Now(true, keys.users().all(configured));
             return Reply.OK;
         };
-        if (hasThem(from) && from.read(database.id(), 0, users.answering()).equals(Reply.OK)) {
-            read = count;
-        } else if (now.isKnown() && !isToldByLeader) {
-            // Something has changed, and this replica will not tell what.
-            now = new Now(false, now.all());
-        }
+        return from.read(database.id(), 0, users.answering()).equals(Reply.OK);
+    }
+
+    private Now decoded(Bytes changed) {
+        return new Now(true, AclUsers.readFrom(new ByteReader(changed)).all(configured));
     }
 }

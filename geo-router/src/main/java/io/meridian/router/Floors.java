@@ -17,9 +17,10 @@ final class Floors {
     private long[] indexes;
     // The incarnation of each index. 0 where it was not known: such an index counts for any incarnation.
     private long[] incarnations;
-    // Whether this node's replica has shown the index: then it shows at least as much from now on, also in the middle
-    // of that entry.
-    private boolean[] areShownHere;
+    // The tenure of this node's replica that has shown the index, or 0: that one shows at least as much from now on,
+    // also
+    // in the middle of that entry.
+    private int[] shownBy;
     // The token as text, valid until a floor changes.
     private String text = "";
     private boolean isTextOld = true;
@@ -32,7 +33,7 @@ final class Floors {
         this.tokens = tokens;
         this.indexes = new long[routes.get().size()];
         this.incarnations = new long[routes.get().size()];
-        this.areShownHere = new boolean[routes.get().size()];
+        this.shownBy = new int[routes.get().size()];
     }
 
     /**
@@ -41,7 +42,7 @@ final class Floors {
      */
     long of(GroupRoute route) {
         int at = at(route);
-        return areShownHere[at] ? 0 : ofAll(route);
+        return shownBy[at] == route.tenure() ? 0 : ofAll(route);
     }
 
     /** A route's place in the arrays, which grow for groups that have come since. */
@@ -50,7 +51,7 @@ final class Floors {
         if (at >= indexes.length) {
             indexes = Arrays.copyOf(indexes, at + 1);
             incarnations = Arrays.copyOf(incarnations, at + 1);
-            areShownHere = Arrays.copyOf(areShownHere, at + 1);
+            shownBy = Arrays.copyOf(shownBy, at + 1);
         }
         return at;
     }
@@ -83,9 +84,9 @@ final class Floors {
         // An index that is no news may be that of the session's own write: its entry may be applied here only in part,
         // without that write.
         boolean isNews = index > indexes[at] || isOfAnother(at, incarnation);
-        boolean wasShownHere = areShownHere[at];
+        int before = shownBy[at];
         lift(at, incarnation, index);
-        areShownHere[at] = isNews || wasShownHere;
+        shownBy[at] = isNews ? route.tenure() : before;
     }
 
     /** Raises the floor to what a replica has told; its index replaces one of another incarnation. */
@@ -97,7 +98,9 @@ final class Floors {
     }
 
     private void lift(int at, long incarnation, long index) {
-        areShownHere[at] &= index < indexes[at] && !isOfAnother(at, incarnation);
+        if (index >= indexes[at] || isOfAnother(at, incarnation)) {
+            shownBy[at] = 0;
+        }
         if (isOfAnother(at, incarnation)) {
             incarnations[at] = incarnation;
             indexes[at] = index;
@@ -162,12 +165,12 @@ final class Floors {
         if (indexes.length != other.indexes.length) {
             indexes = other.indexes.clone();
             incarnations = other.incarnations.clone();
-            areShownHere = other.areShownHere.clone();
+            shownBy = other.shownBy.clone();
             return;
         }
         System.arraycopy(other.indexes, 0, indexes, 0, indexes.length);
         System.arraycopy(other.incarnations, 0, incarnations, 0, incarnations.length);
-        System.arraycopy(other.areShownHere, 0, areShownHere, 0, areShownHere.length);
+        System.arraycopy(other.shownBy, 0, shownBy, 0, shownBy.length);
     }
 
     private boolean isOfThisHistory(GroupRoute route, long incarnation) {
@@ -206,6 +209,6 @@ final class Floors {
         proven = null;
         Arrays.fill(indexes, 0);
         Arrays.fill(incarnations, 0);
-        Arrays.fill(areShownHere, false);
+        Arrays.fill(shownBy, 0);
     }
 }

@@ -11,10 +11,12 @@ import io.meridian.router.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** A group as this node reaches it: by its own replica, or by the node that leads. Safe for any thread. */
+/** A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for any thread. */
 final class GroupRoute {
     private final int ordinal;
-    private final Replica replica;
+    private volatile Replica replica;
+    // Another number for each replica that this node has had, and never 0.
+    private volatile int tenure = 1;
     private final String self;
     private volatile Group group;
     // Its voters without this node; guarded by the monitor.
@@ -72,6 +74,41 @@ final class GroupRoute {
 
     Replica replica() {
         return replica;
+    }
+
+    /** Goes by another replica from now on; by one thread at a time. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    void replica(Replica next) {
+        // First: what the last one has shown a session must never count for the next.
+        if (!(next instanceof RemoteReplica)) {
+            tenure++;
+        }
+        missed = 0;
+        replica = next;
+    }
+
+    /** Tells the replicas apart that this node has had of the group, one after the other; never 0. */
+    int tenure() {
+        return tenure;
+    }
+
+    /** Whether this node has no replica of the group, or none that has caught up since it was given one. */
+    boolean isRemote() {
+        return replica instanceof RemoteReplica;
+    }
+
+    Optional<RemoteReplica> remote() {
+        return replica instanceof RemoteReplica remote ? Optional.of(remote) : Optional.empty();
+    }
+
+    /** Whether this is the route of a group, and not of an earlier one of that name. */
+    boolean isOf(Group other) {
+        return group.lineage().getSince() == other.lineage().getSince();
+    }
+
+    /** Whether a node is to have a replica of the group. */
+    boolean isOn(NodeId node) {
+        return group.isOn(node);
     }
 
     /** Looks how far the replica is; about once a second. */
@@ -168,12 +205,17 @@ final class GroupRoute {
      * @param later runs otherwise, on any thread, once it does, or after that patience; it must not take long
      */
     boolean isShown(long incarnation, long index, long patienceMillis, Runnable later) {
-        long applied = replica.appliedIndex();
-        long floor = replica.floorOf(incarnation, index);
-        if (floor <= applied || patienceMillis == 0 || !replica.isServing() || applied < missed) {
+        Replica own = replica;
+        long applied = own.appliedIndex();
+        long floor = own.floorOf(incarnation, index);
+        if (own instanceof RemoteReplica remote) {
+            // Reads wait for it instead, where they run.
+            remote.acknowledged(floor);
+        }
+        if (floor <= applied || patienceMillis == 0 || !own.isServing() || applied < missed) {
             return true;
         }
-        var _ = replica.whenApplied(floor, patienceMillis, isShown -> {
+        var _ = own.whenApplied(floor, patienceMillis, isShown -> {
             if (!isShown && floor > missed) {
                 missed = floor;
             }

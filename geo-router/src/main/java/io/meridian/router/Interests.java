@@ -20,6 +20,8 @@ final class Interests implements Effects.Interest {
     private final ConcurrentMap<Integer, Integer> any = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, Integer> all = new ConcurrentHashMap<>();
     private final ConcurrentMap<Name, Integer> keys = new ConcurrentHashMap<>();
+    // How many other nodes want to hear all of a database. Apart, or two nodes would keep each other's wishes alive.
+    private final ConcurrentMap<Integer, Integer> provided = new ConcurrentHashMap<>();
 
     /** @param bytesMax what all of it may take on the heap */
     Interests(long bytesMax) {
@@ -33,12 +35,17 @@ final class Interests implements Effects.Interest {
 
     @Override
     public boolean isAny(int database) {
-        return count.get() > 0 && any.containsKey(database);
+        return count.get() > 0 && (any.containsKey(database) || provided.containsKey(database));
+    }
+
+    /** Whether a client of this node wants to hear something of a database. */
+    boolean isAnyOwn(int database) {
+        return any.containsKey(database);
     }
 
     @Override
     public boolean isAll(int database) {
-        return all.containsKey(database);
+        return all.containsKey(database) || provided.containsKey(database);
     }
 
     @Override
@@ -75,6 +82,17 @@ final class Interests implements Effects.Interest {
 
     void remove(Name key) {
         oneLess(keys, key);
+    }
+
+    /** Counts one more node that wants to hear of all changes in a database, see {@link Providing}. */
+    void addProvided(int database) {
+        one(provided, database);
+        count.incrementAndGet();
+    }
+
+    void removeProvided(int database) {
+        count.decrementAndGet();
+        oneLess(provided, database);
     }
 
     private static <K> void one(ConcurrentMap<K, Integer> counts, K more) {

@@ -123,6 +123,28 @@ public final class Layouts {
         var _ = router.sessions().awaitQuiet(database, millis);
     }
 
+    /** Has the databases of a group go on with the replica that its route has now. */
+    synchronized void replicaChanged(GroupRoute route) {
+        for (OfDatabase one : databases.values()) {
+            RoutedLayout before = one.now;
+            if (before == null || !before.routes().contains(route)) {
+                continue;
+            }
+            if (before.main() == route) {
+                router.credentials()
+                        .follow(
+                                one.database.id(),
+                                route.replica(),
+                                before.layout().generation() > 0);
+                router.credentials().readAnew(one.database.id());
+                router.sessions().usersChanged(one.database.id());
+            }
+            // A new object, which looks anew whether the replica has heard of a move.
+            one.now = before.held(before.isHeld());
+            router.sessions().moved(one.database.id());
+        }
+    }
+
     private void release(OfDatabase one) {
         one.now = one.now().held(false);
         // A group that has refused keys for a while has told nobody of their ends meanwhile.

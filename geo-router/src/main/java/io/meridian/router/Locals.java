@@ -6,6 +6,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
+import io.meridian.engine.command.Session;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -50,7 +52,7 @@ final class Locals {
         // A transaction is timed where its commands are known.
         boolean isTimed = !isTransaction && lane.timing().isDue(command.spec());
         long begun = isTimed ? System.nanoTime() : 0;
-        Response response = exchange.with(session);
+        Response response = onceHeard(exchange.with(session));
         row.transaction(transactions);
         switch (response) {
             case Reply reply -> {
@@ -63,6 +65,29 @@ final class Locals {
             case Response.Later later -> answerLater(command, args, later, sink);
         }
         return true;
+    }
+
+    /**
+     * Holds back the reply to a client that listens until the providers know what it listens for: it must miss nothing
+     * that happens after its SUBSCRIBE or CLIENT TRACKING was answered.
+     */
+    private Response onceHeard(Response response) {
+        boolean listens = row.isSubscribed() || session.tracking().options().mode() != Session.Tracking.Mode.OFF;
+        if (!listens || !(response instanceof Reply reply) || !session.login().isAuthenticated()) {
+            return response;
+        }
+        CompletableFuture<Void> heard = router.remotes()
+                .whenHeard(session.databaseId(), session.routing().newest().routes());
+        if (heard.isDone()) {
+            return response;
+        }
+        order.holdBack();
+        return new Response.Later(heard.thenApplyAsync(
+                _ -> {
+                    order.goOn();
+                    return reply;
+                },
+                lane::run));
     }
 
     private void answerLater(Command.Local command, Args args, Response.Later later, ReplySink sink) {

@@ -102,14 +102,17 @@ final class MessageGate {
 
     /** Whether it is a message that later ones have passed. Who had subscribed before it was disconnected for that. */
     private boolean isOvertaken(String group, Effect effect) {
+        if (!(effect instanceof Message)) {
+            return false;
+        }
         Origin origin = new Origin(effect.database(), group);
-        Layout.Fence fence = effect instanceof Message ? overtaken.get(origin) : null;
+        Layout.Fence fence = overtaken.get(origin);
         if (fence == null) {
             return false;
         }
         // A replica shows an entry's index before it tells the effects, and the fence's entry may have messages too.
         boolean isLate = replicas.apply(group)
-                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) >= replica.appliedIndex())
+                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) >= replica.visibleIndex())
                 .isPresent();
         if (!isLate) {
             overtaken.remove(origin, fence);

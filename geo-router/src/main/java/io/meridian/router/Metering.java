@@ -8,13 +8,16 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.UsageByDay;
 import io.meridian.engine.keyspace.UsageByDay.Amounts;
+import io.meridian.proto.DatabaseView;
 import io.meridian.router.topology.Database;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -48,6 +51,19 @@ final class Metering {
         this.start = start;
         this.command = router.commands().require(line(Amounts.NOTHING, 0)).spec();
         this.meters = databases.stream().map(Meter::new).toList();
+    }
+
+    /**
+     * What a group knows of a database's usage.
+     *
+     * @param told by one process, on all days
+     * @param today by all nodes on that day
+     */
+    record Seen(Amounts told, long day, Amounts today) {
+        static Seen in(KeyspaceView keys, Bytes node, long start) {
+            long day = UsageByDay.dayOf(keys.nowMillis() - keys.aheadMillis());
+            return new Seen(keys.usage().toldBy(node, start), day, keys.usage().on(day));
+        }
     }
 
     private Args line(Amounts total, long day) {
@@ -113,8 +129,7 @@ final class Metering {
         /** Looks at what has been used; returns whether the group does not know all of it. */
         private boolean hasNew() {
             Amounts total = amounts(router.traffic(database));
-            Command.Query look = this::look;
-            if (!route().replica().read(database, 0, look.answering()).equals(Reply.OK)) {
+            if (!look(route())) {
                 // Clients are still served, by other nodes: what they use counts, and their day ends.
                 long day = UsageByDay.dayOf(router.host().epochMicros() / 1_000);
                 toldToday = day == today ? toldToday : Amounts.NOTHING;
@@ -132,11 +147,26 @@ final class Metering {
             return router.layouts().of(database).now().main();
         }
 
-        private Reply look(KeyspaceView keys) {
-            told = keys.usage().toldBy(self, start);
-            today = UsageByDay.dayOf(keys.nowMillis() - keys.aheadMillis());
-            toldToday = keys.usage().on(today);
-            return Reply.OK;
+        /** Takes over what the group knows; false where this node cannot tell. */
+        private boolean look(GroupRoute route) {
+            Replica replica = route.replica();
+            if (replica instanceof RemoteReplica remote) {
+                Optional<DatabaseView> view = remote.viewOf(database).filter(_ -> remote.isLive());
+                view.ifPresent(seen -> note(
+                        new Seen(NewsWire.amounts(seen.getTold()), seen.getDay(), NewsWire.amounts(seen.getToday()))));
+                return view.isPresent();
+            }
+            Command.Query look = keys -> {
+                note(Seen.in(keys, self, start));
+                return Reply.OK;
+            };
+            return replica.read(database, 0, look.answering()).equals(Reply.OK);
+        }
+
+        private void note(Seen seen) {
+            told = seen.told();
+            today = seen.day();
+            toldToday = seen.today();
         }
 
         /** Nobody waits for the answer: what does not arrive is told the next time. */

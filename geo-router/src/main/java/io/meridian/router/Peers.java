@@ -4,6 +4,8 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
 import java.util.List;
 
 /** The port to other nodes: hands them what only they can run. Safe for any thread; answers on any. */
@@ -28,7 +30,7 @@ public interface Peers {
     /** Notes that a node has come to lead a group: the next request tries it, however often it was not reached. */
     default void leads(String node) {}
 
-    /** Has a read run by the replica of another node: the leader. */
+    /** Has a read run by the replica of another node: the leader, or the provider. */
     void read(String node, ForwardedRead read, Replica.ReadCompletion completion);
 
     /**
@@ -54,6 +56,14 @@ public interface Peers {
     Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion);
 
     /**
+     * Opens a stream of news from a node that has a replica, see {@link Providing}.
+     *
+     * @param news is told them and their end, one call at a time, and never from within a call of this node's
+     * @return takes the requests
+     */
+    NewsStream<NewsRequest> listen(String node, NewsStream<News> news);
+
+    /**
      * A client of this node that waits.
      *
      * @param args as the client sent them; stay as they are
@@ -71,7 +81,25 @@ public interface Peers {
      * @param args stays as it is
      */
     record ForwardedRead(
-            String group, int database, int number, boolean linearizable, long floor, long incarnation, Args args) {}
+            String group,
+            int database,
+            int number,
+            boolean linearizable,
+            long floor,
+            long incarnation,
+            Args args,
+            Awaited awaited) {
+        /** One that waits for nothing first. */
+        public ForwardedRead(
+                String group, int database, int number, boolean linearizable, long floor, long incarnation, Args args) {
+            this(group, database, number, linearizable, floor, incarnation, args, Awaited.NOTHING);
+        }
+    }
+
+    /** An index for which a read waits at the other node, for so long at most; it then goes on in any case. */
+    record Awaited(long index, long patienceMillis) {
+        static final Awaited NOTHING = new Awaited(0, 0);
+    }
 
     /** A bundle's completion that may learn on the way who leads. */
     interface ForwardCompletion extends Bundle.Completion {

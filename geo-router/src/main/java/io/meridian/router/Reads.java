@@ -5,18 +5,16 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
-import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.router.topology.Consistency;
 import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of one session: where each runs, and what it was shown. For the lane's thread. */
@@ -37,7 +35,6 @@ final class Reads {
     private final Router router;
     private final Lane lane;
     private final Promises promises;
-    private final Waits waits;
     private final Asking asking = new Asking();
     // Reads that wait, in the order of the commands; some are answered while one before them is not.
     private final ArrayDeque<AwaitedRead> waiting = new ArrayDeque<>();
@@ -49,12 +46,11 @@ final class Reads {
     private long readTurn = -1;
     private int readGroup;
 
-    Reads(RouterSession session, Router router, Lane lane, Promises promises, Waits waits) {
+    Reads(RouterSession session, Router router, Lane lane, Promises promises) {
         this.session = session;
         this.router = router;
         this.lane = lane;
         this.promises = promises;
-        this.waits = waits;
     }
 
     /** Asks for nothing any more, because the session has ended. */
@@ -74,7 +70,10 @@ final class Reads {
 
     /** Takes a read that follows no write under way; false when too many wait already, or one that takes long. */
     boolean take(Command.Read read, Args args, GroupRoute from, ReplySink sink) {
-        return take(read, args, from, promises.level(), sink);
+        // Another node may have told the watched versions. EXEC would take an older value for the one that they are of.
+        boolean needsFloor =
+                promises.level().isEventual() && session.transacted().watchCount() > 0;
+        return take(read, args, from, needsFloor ? Consistency.SESSION : promises.level(), sink);
     }
 
     /** The same with another level than the session's. */
@@ -148,22 +147,24 @@ final class Reads {
                 () -> queued.line(router.exec(), router.commands())));
     }
 
-    /** Whether this node's replica shows all that the session has seen. */
-    boolean isAtFloor(GroupRoute from) {
-        return floor(from) <= from.replica().appliedIndex();
+    /** Takes the look at the versions of keys that are to be watched, where this node cannot tell them at once. */
+    void take(Spec watch, Args line, GroupRoute from, ReplySink sink) {
+        begin(new AwaitedRead.Wanted(
+                from,
+                Consistency.SESSION,
+                session.databaseId(),
+                session.client().selected(),
+                watch,
+                Versions.of(line),
+                line,
+                line.heapBytes(),
+                sink,
+                () -> line));
     }
 
-    /** Answers once {@link #isAtFloor} holds; with an error where that takes longer than a request may. */
-    Response.Later onceAtFloor(GroupRoute from, Supplier<Reply> answer) {
-        CompletableFuture<Reply> later = new CompletableFuture<>();
-        AppliedWait wait = new AppliedWait(
-                        lane,
-                        from.replica(),
-                        floor(from),
-                        router.requestTimeoutMillis(),
-                        () -> later.complete(answer.get()))
-                .orElse(() -> later.complete(RouterErrors.notFresh(from.name())));
-        return waits.later(wait, later);
+    /** Whether this node's replica shows all that the session has seen. */
+    private boolean isAtFloor(GroupRoute from) {
+        return floor(from) <= from.replica().appliedIndex();
     }
 
     private void begin(AwaitedRead.Wanted wanted) {
@@ -293,6 +294,9 @@ final class Reads {
 
     /** Whether a reply tells what was read: the nil of a transaction that a watch kept from running does not. */
     private static boolean hasRead(AwaitedRead.Wanted wanted, Reply reply) {
+        if (wanted.command().has(Flag.WATCHES)) {
+            return false;
+        }
         return !wanted.command().has(Flag.ENDS_TRANSACTION)
                 || (reply instanceof Reply.Array replies && !replies.items().isEmpty());
     }
@@ -311,6 +315,14 @@ final class Reads {
         return !at.isLinearizable()
                 && from.replica().isServing()
                 && session.routing().homes().isKnownHere(from);
+    }
+
+    /** Whether the provider of a group may answer such a read. */
+    boolean mayAsk(RemoteReplica.Sight provider, Consistency at) {
+        return !provider.provider().isEmpty()
+                && !at.isLinearizable()
+                && at.allows(Math.max(0, provider.view().getStalenessMillis() - LEARNS_MILLIS))
+                && session.routing().homes().isKnownBy(provider.residences());
     }
 
     /**
@@ -339,7 +351,8 @@ final class Reads {
         asking.cameWithLast(readTurn == lane.turn() && readGroup == from.ordinal());
         readTurn = lane.turn();
         readGroup = from.ordinal();
-        Reply reply = asking.askShortly(from.replica(), session.databaseId(), number, query, promises.level());
+        Replica replica = from.replica();
+        Reply reply = asking.askShortly(replica, session.databaseId(), number, query, promises.level());
         if (reply == null) {
             return null;
         }
@@ -350,7 +363,7 @@ final class Reads {
                         router.self(),
                         promises.level(),
                         from,
-                        saw(from),
+                        saw(from, replica),
                         asking.stalenessMillis());
         return reply;
     }
@@ -384,9 +397,9 @@ final class Reads {
      * Notes that the session was shown this node's replica as it is now: raises the floor to its visible index, and
      * gives that.
      */
-    long saw(GroupRoute from) {
-        long index = from.replica().visibleIndex();
-        floors().shownHere(from, from.replica().incarnation(), index);
+    long saw(GroupRoute from, Replica replica) {
+        long index = replica.visibleIndex();
+        floors().shownHere(from, replica.incarnation(), index);
         return index;
     }
 

@@ -3,7 +3,9 @@ package io.meridian.router;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
 import java.util.List;
+import java.util.Map;
 
 /** A layout of a database with the routes to its groups, as this node goes by it at one time. Safe for any thread. */
 final class RoutedLayout {
@@ -71,6 +73,11 @@ final class RoutedLayout {
         }
         areKnownHere = routes.stream().allMatch(this::hasResidence);
         return hasResidence(route);
+    }
+
+    /** The same of another node's replica, which has these residences. */
+    boolean isKnownBy(Map<Integer, Residence> residences) {
+        return layout.generation() == 0 || residences.containsKey(database);
     }
 
     private boolean hasResidence(GroupRoute route) {

@@ -33,6 +33,9 @@ import java.util.stream.Collectors;
 
 /** Holds what all sessions of a node share, and its routes to the groups: one router per node. Safe for any thread. */
 public final class Router {
+    /** A replica that this node was given takes over from the provider once it shows nothing older than this. */
+    private static final long CAUGHT_UP_MILLIS = 1_000;
+
     private final Settings settings;
     private volatile Topology topology;
     private final String region;
@@ -45,9 +48,13 @@ public final class Router {
     // Replaced, never changed. Only these are in the map, and no two routes ever have the same ordinal.
     private volatile List<GroupRoute> routes = List.of();
     private final Map<String, GroupRoute> routesByName = new ConcurrentHashMap<>();
+    // These two are guarded by the monitor.
     private int ordinals;
+    private boolean isClosed;
     private final Layouts layouts;
     private final MessageGate gate;
+    private final Remotes remotes;
+    private final Providing providing = new Providing(this);
     private final ConcurrentMap<ScheduledExecutorService, Lane> lanes = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
     private final LongSupplier origins;
@@ -157,28 +164,52 @@ public final class Router {
                 .orElseThrow();
         this.replicas = replicas;
         this.usersFromLeader = new UsersFromLeader(this);
-        this.metering = new Metering(this, credentials.catalog().databases(), nextOrigin());
+        long start = nextOrigin();
+        this.metering = new Metering(this, credentials.catalog().databases(), start);
+        this.remotes = new Remotes(this, start);
         this.gate = new MessageGate(
                 name -> findRoute(name).map(GroupRoute::replica),
                 effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
                 database -> lanes.values().forEach(lane -> lane.listeners().missedMessages(database)),
                 requestTimeoutMillis());
         this.layouts = new Layouts(this, topology);
-        credentials.onChange(sessions::usersChanged);
+        credentials.onChange(this::usersChanged);
         followReplicas();
     }
 
-    /** Has a route for each replica that this node has now, and none for others. */
+    private void usersChanged(int database) {
+        sessions.usersChanged(database);
+        routes.forEach(route -> providing.changed(route.replica()));
+    }
+
+    /**
+     * Has a route for each group: by this node's replica, or by a provider where the node is to have none, or its new
+     * one has not caught up yet.
+     */
     public synchronized void followReplicas() {
+        if (isClosed) {
+            return;
+        }
         List<GroupRoute> all = new ArrayList<>();
         for (Group group : topology.groups()) {
-            Replica replica = replicas.get(group.id().toString());
-            if (replica != null) {
-                all.add(findRoute(replica.group())
-                        .filter(known -> known.replica().equals(replica))
-                        .orElseGet(() -> newRoute(group, replica)));
+            Optional<GroupRoute> known = findRoute(group.id().toString()).filter(route -> route.isOf(group));
+            Replica own = replicas.get(group.id().toString());
+            if (!group.isOn(new NodeId(self()))) {
+                GroupRoute route = known.orElseGet(() -> newRoute(group, remotes.make(group.id())));
+                if (!route.isRemote()) {
+                    replace(route, remotes.make(group.id(), route.replica().groupLevel()));
+                }
+                all.add(route);
+            } else if (known.filter(GroupRoute::isRemote).isPresent()) {
+                if (own != null && own.isLive() && own.stalenessMillis() <= CAUGHT_UP_MILLIS) {
+                    replace(known.get(), own);
+                }
+                all.add(known.get());
+            } else if (own != null) {
+                all.add(known.filter(route -> route.replica().equals(own)).orElseGet(() -> newRoute(group, own)));
             }
         }
+        routes.stream().filter(route -> !all.contains(route)).forEach(route -> leave(route.replica()));
         all.forEach(route -> routesByName.put(route.name(), route));
         routesByName.values().retainAll(all);
         routes = List.copyOf(all);
@@ -187,18 +218,97 @@ public final class Router {
 
     private GroupRoute newRoute(Group group, Replica replica) {
         GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
+        listen(route, replica);
+        return route;
+    }
+
+    private void listen(GroupRoute route, Replica replica) {
         replica.onEffects(
-                effects -> gate.take(route.name(), effects, replica.residences()),
-                () -> lanes.values().forEach(lane -> lane.listeners().missed(route)),
+                effects -> {
+                    if (replica.equals(route.replica())) {
+                        gate.take(route.name(), effects, replica.residences());
+                        providing.take(replica, effects);
+                    }
+                },
+                () -> {
+                    if (replica.equals(route.replica())) {
+                        missed(route);
+                    }
+                    providing.missed(replica);
+                },
                 interests);
         replica.onLeaderChange(() -> {
             route.leaderChanged();
             replica.leader().ifPresent(peers::leads);
+            providing.changed(replica);
             for (Lane lane : lanes.values()) {
                 lane.run(() -> lane.leaderChanged(route));
             }
         });
-        return route;
+        if (replica instanceof RemoteReplica remote) {
+            remote.tend();
+        }
+    }
+
+    private void missed(GroupRoute route) {
+        lanes.values().forEach(lane -> lane.listeners().missed(route));
+    }
+
+    /** Has a route go by another replica: its sessions keep their floors, and those that listen are told of a gap. */
+    private void replace(GroupRoute route, Replica next) {
+        Replica before = route.replica();
+        route.replica(next);
+        listen(route, next);
+        leave(before);
+        missed(route);
+        layouts.replicaChanged(route);
+    }
+
+    private void leave(Replica replica) {
+        providing.missed(replica);
+        if (replica instanceof RemoteReplica remote) {
+            remote.close();
+        }
+    }
+
+    /** Ends the streams from providers, and to the nodes that this one provides for, because the node stops. */
+    public synchronized void closeNews() {
+        isClosed = true;
+        routes.forEach(route -> leave(route.replica()));
+    }
+
+    /** Why clients may not be served yet: the groups of which this node has neither a replica nor a provider. */
+    public Optional<String> unprovided() {
+        return routes.stream()
+                .flatMap(route -> route.remote().flatMap(RemoteReplica::hindrance).stream())
+                .findFirst();
+    }
+
+    /** This node's replica of each group, or what stands for it; one of the latter is live, but never serves. */
+    public List<Replica> replicas() {
+        return routes.stream().map(GroupRoute::replica).toList();
+    }
+
+    /** Whether clients are served by this node's own replica of a group, not through a provider. */
+    public boolean hasReplica(String group) {
+        return findRoute(group).filter(route -> !route.isRemote()).isPresent();
+    }
+
+    /** The node that leads a group, as this node's replica or its provider knows. */
+    public Optional<String> leaderOf(String group) {
+        return findRoute(group).flatMap(route -> route.replica().leader());
+    }
+
+    public Providing providing() {
+        return providing;
+    }
+
+    Remotes remotes() {
+        return remotes;
+    }
+
+    Topology topology() {
+        return topology;
     }
 
     /**
@@ -206,6 +316,10 @@ public final class Router {
      * to be called about once a second.
      */
     public void tend() {
+        if (routes.stream().anyMatch(route -> route.isRemote() && route.isOn(new NodeId(self())))) {
+            followReplicas();
+        }
+        remotes.tend();
         layouts.tend();
         routes.forEach(GroupRoute::noteApplied);
         usersFromLeader.ask();
@@ -279,12 +393,18 @@ public final class Router {
     }
 
     /**
-     * Goes by another version of the topology from now on; {@link #followReplicas} is to follow once the store does.
+     * Goes by another version of the topology from now on; {@link #followReplicas} is to follow before the store drops
+     * replicas, and once it has started new ones.
      */
     public void topology(Topology now) {
         Topology before = topology;
         topology = now;
-        routes.forEach(route -> now.findGroup(route.id()).ifPresent(route::group));
+        for (GroupRoute route : routes) {
+            now.findGroup(route.id()).filter(route::isOf).ifPresent(route::group);
+            if (epochOf(route.id(), now) > epochOf(route.id(), before)) {
+                route.remote().ifPresent(RemoteReplica::beginAnew);
+            }
+        }
         for (Database database : credentials.catalog().databases()) {
             if (layouts.now(database.id()).groups().stream()
                     .map(GroupId::parse)
@@ -307,10 +427,10 @@ public final class Router {
         return topology.regionOf(node).map(RegionId::name).orElseGet(route::homeRegion);
     }
 
-    /** The nodes outside of a group's home region. */
+    /** The nodes outside of a group's home region that have a replica of it. */
     List<NodeAddress> nodesBesideHome(GroupRoute route) {
         return topology.nodes().stream()
-                .filter(node -> !node.region().name().equals(route.homeRegion()))
+                .filter(node -> !node.region().name().equals(route.homeRegion()) && route.isOn(node.id()))
                 .toList();
     }
 

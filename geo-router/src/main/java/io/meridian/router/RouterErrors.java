@@ -93,12 +93,6 @@ final class RouterErrors {
                                 : " until these nodes take it: " + String.join(", ", awaited)));
     }
 
-    /** The error for a WATCH where this node did not come to show what the session has seen; nothing was read. */
-    static Reply.Failure notFresh(String group) {
-        return FailureKind.CLUSTERDOWN.failure(
-                "this node did not apply in time what the session has seen of group " + group + ", nothing is watched");
-    }
-
     /** The error for a write that may have been applied, or may be later. */
     static Reply.Failure unknown(String group) {
         return FailureKind.UNKNOWN.failure(

@@ -67,7 +67,7 @@ public final class RouterSession implements Session {
         this.subscriptions = new Subscriptions(this, router.audience(), lane, connection, row);
         this.tracking = new TrackedKeys(this, router, lane, connection, row);
         this.login = new Login(this, router, frontend, row, promises, subscriptions, tracking);
-        this.reads = new Reads(this, router, lane, promises, waits);
+        this.reads = new Reads(this, router, lane, promises);
         this.order = new Order(lane, login, promises, reads);
         this.blocked = new BlockedCommands(this, router, connection, login, order, reads, tracking, waits);
         this.writes = new Writes(this, router, lane, row, order, promises, tracking, waits);

@@ -249,7 +249,7 @@ final class TrackedKeys implements Session.Tracking {
         keys.add(key);
         interests.add(key);
         trackers.add(key, this);
-        if (!session.home().replica().isLive()) {
+        if (!router.remotes().tells(session.home(), database)) {
             // Another node may answer the read, and this one would not learn of changes.
             lane.run(() -> changed(key, Writer.NONE));
         }

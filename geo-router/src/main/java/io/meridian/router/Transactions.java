@@ -16,6 +16,8 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.router.topology.Consistency;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH of one session. For the lane's thread. */
 final class Transactions implements Session.Transacting, Routing.Transacted {
+    private static final Bytes WATCH = Bytes.of("WATCH");
+
     // Only for the local commands of a transaction, which run with it.
     private final Session session;
     private final ClientRow row;
@@ -331,30 +335,49 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
                 added.add(key.copy());
             }
         }
+        if (added.isEmpty()) {
+            return Reply.OK;
+        }
+        List<Bytes> words = new ArrayList<>(List.of(WATCH));
+        words.addAll(added);
+        Args line = Args.of(words);
         GroupRoute home = login.home();
         // The versions of a replica below the floor would make EXEC fail for the session's own writes.
-        if (reads.isAtFloor(home)) {
-            return note(home.replica(), List.copyOf(added), number, into);
+        if (reads.canReadHere(home, Consistency.SESSION)) {
+            Replica replica = home.replica();
+            Reply versions =
+                    replica.read(login.databaseId(), number, Versions.of(line).answering());
+            if (replica.isServing()) {
+                // What is read from now on must not be older than what is watched: else EXEC would take it for
+                // unchanged.
+                var _ = reads.saw(home, replica);
+                return note(versions, line, number, into);
+            }
         }
         into.comingBytes = memory - into.memory();
-        Response.Later later = reads.onceAtFloor(home, () -> note(home.replica(), List.copyOf(added), number, into));
-        var _ = later.reply().thenRun(() -> into.comingBytes = 0);
-        return later;
+        CompletableFuture<Reply> later = new CompletableFuture<>();
+        reads.take(commands.require(line).spec(), line, home, new ReplySink() {
+            @Override
+            public void reply(Reply versions) {
+                into.comingBytes = 0;
+                later.complete(note(versions, line, number, into));
+            }
+
+            @Override
+            public boolean isAnswer(Reply versions) {
+                return false;
+            }
+        });
+        return new Response.Later(later);
     }
 
-    private Reply note(Replica replica, List<Bytes> keys, int number, Watched into) {
-        Query versions = view -> new Reply.Array(keys.stream()
-                .<Reply>map(key -> new Reply.Int(view.versionOf(key)))
-                .toList());
-        Reply reply = replica.read(login.databaseId(), number, versions.answering());
-        if (!(reply instanceof Reply.Array array)) {
-            return reply;
+    private static Reply note(Reply versions, Args line, int number, Watched into) {
+        if (!(versions instanceof Reply.Array array)) {
+            return versions;
         }
-        // What is read from now on must not be older than what is watched: else EXEC would take it for unchanged.
-        reads.saw(login.home());
-        for (int i = 0; i < keys.size(); i++) {
+        for (int i = 0; i < array.items().size(); i++) {
             if (array.items().get(i) instanceof Reply.Int version) {
-                into.add(new Transaction.Watch(number, keys.get(i), version.value()));
+                into.add(new Transaction.Watch(number, line.bytesAt(i + 1), version.value()));
             }
         }
         return Reply.OK;

@@ -4,6 +4,8 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.Replica;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +22,11 @@ final class UsersFromLeader {
 
     UsersFromLeader(Router router) {
         this.router = router;
+    }
+
+    /** What the question asks a replica. */
+    static Command.Query query(CommandTable commands) {
+        return ((Command.Read) commands.require(QUESTION)).parser().parse(QUESTION);
     }
 
     /** Asks for all users that this node cannot tell. To be called about once a second; answers come later. */

@@ -171,6 +171,7 @@ class AwaitedReadTest extends BesideHome {
 
     @Test
     void aWatchThatIsGivenUpLeavesNothingBehind() {
+        replica.follow("home");
         saw(4);
 
         send("WATCH k");
@@ -178,8 +179,32 @@ class AwaitedReadTest extends BesideHome {
         assertThat(replica.waiting()).isEqualTo(1);
         time.pass(TIMEOUT_MILLIS);
 
-        assertThat(replies).singleElement().asString().contains("nothing is watched");
+        assertThat(replies).singleElement().asString().contains("CLUSTERDOWN");
         assertThat(replica.waiting()).isZero();
+    }
+
+    /** Else it would read 3 here, and EXEC would find the version of 4 unchanged. */
+    @Test
+    void anEventualReadIsNotOlderThanAWatchThatTheLeaderHasAnswered() {
+        apply(3);
+        replica.follow("home");
+        saw(4);
+        session.promises().level(Consistency.EVENTUAL);
+
+        send("WATCH k");
+        time.pass(PATIENCE_MILLIS);
+        home.getFirst()
+                .completion()
+                .done(
+                        new Reply.Array(List.of(Reply.Int.of(4))),
+                        new Replica.Shown(EngineReplica.INCARNATION, 4, true, 0));
+        time.settle();
+        send("GET k");
+        assertThat(replies).containsExactly(Reply.OK.toString());
+
+        replica.lead(true);
+        apply(4);
+        assertThat(replies).endsWith("4");
     }
 
     /** Else it could be answered from home, before a change that the watch then takes for the first state. */
@@ -190,7 +215,7 @@ class AwaitedReadTest extends BesideHome {
 
         send("WATCH k");
         assertThat(send("GET k")).isFalse();
-        time.pass(PATIENCE_MILLIS);
+        time.pass(PATIENCE_MILLIS - 1);
         apply(5);
         assertThat(send("GET k")).isTrue();
         send("MULTI");

@@ -109,9 +109,9 @@ final class LaggingGroup {
             @Override
             public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
                 Replica asked = node(node);
-                Query query = ((Command.Read) AllCommands.TABLE.require(read.args()))
-                        .parser()
-                        .parse(read.args());
+                Query query = AllCommands.TABLE.require(read.args()) instanceof Command.Read command
+                        ? command.parser().parse(read.args())
+                        : Versions.of(read.args());
                 Replica.ReadCompletion back = new Replica.ReadCompletion() {
                     @Override
                     public void done(Reply reply, Replica.Shown shown) {

@@ -172,6 +172,7 @@ class OutboxRoomTest extends BesideHome {
     /** The frontend asks for room for them. */
     @Test
     void keysThatAreAboutToBeWatchedCountAsWatched() {
+        replica.follow("home");
         saw(4);
         Args line = Args.of(Stream.concat(
                         Stream.of("WATCH"), IntStream.range(0, 500).mapToObj(i -> i + "k".repeat(1_000)))

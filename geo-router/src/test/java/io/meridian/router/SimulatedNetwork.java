@@ -8,6 +8,8 @@ import io.meridian.engine.command.Blocking;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
 import io.meridian.router.testing.ManualTime;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,6 +115,11 @@ final class SimulatedNetwork {
     /** The way out of a node. */
     Peers from(String sender) {
         return new Peers() {
+            @Override
+            public NewsStream<NewsRequest> listen(String node, NewsStream<News> news) {
+                throw new UnsupportedOperationException("each node here has all replicas");
+            }
+
             private Stream stream(String to) {
                 return streams.computeIfAbsent(sender + ">" + to, _ -> new Stream());
             }

@@ -6,6 +6,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.ManualTime;
 import io.meridian.router.testing.SilentConnection;
@@ -35,6 +37,11 @@ abstract class WaitingNode {
 
     /** The node that leads when this one does not. */
     final class Other implements Peers {
+        @Override
+        public NewsStream<NewsRequest> listen(String node, NewsStream<News> news) {
+            throw new UnsupportedOperationException("each node here has all replicas");
+        }
+
         @Override
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
             completion.failed(Bundle.Outcome.NOT_APPLIED, "not expected");

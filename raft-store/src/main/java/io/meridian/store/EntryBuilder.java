@@ -50,7 +50,7 @@ final class EntryBuilder {
         }
         // The entry says how much room there is, so that all replicas refuse the same commands. A repeated bundle still
         // gets its first replies.
-        long left = proposal.bundles.isEmpty() ? Long.MAX_VALUE : room.left();
+        long left = proposal.bundles.isEmpty() ? Long.MAX_VALUE : evictions.left();
         boolean isFull = left < HeapBytes.array(proposal.bytes);
         if (!proposal.bundles.isEmpty() || proposal.makesRoomFor != null) {
             // Shared by all entries in flight: a short command in each of them can copy all the data there is.

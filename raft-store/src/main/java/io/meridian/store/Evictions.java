@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /**
  * Decides what a leader's entries say of each database's memory: how much room there is, and which keys give way for
@@ -31,6 +32,7 @@ final class Evictions {
     private static final int KEPT_FREE_PART = 2;
 
     private final MemoryRoom room;
+    private final LongSupplier excess;
     private final AppliedState state;
     private final int entriesInFlightMax;
     // A bundle with more bytes than this waits for entries that only evict. Each tick sets it to what is free, and each
@@ -40,10 +42,17 @@ final class Evictions {
     private volatile List<Integer> tooLarge = List.of();
     private final AtomicBoolean isShrinking = new AtomicBoolean();
 
-    Evictions(MemoryRoom room, AppliedState state, int entriesInFlightMax) {
+    /** @param excess how many bytes more than this node the fullest node of the group holds */
+    Evictions(MemoryRoom room, LongSupplier excess, AppliedState state, int entriesInFlightMax) {
         this.room = room;
+        this.excess = excess;
         this.state = state;
         this.entriesInFlightMax = entriesInFlightMax;
+    }
+
+    /** How many bytes more the fullest node of the group may take; negative for none. */
+    long left() {
+        return room.left() - excess.getAsLong();
     }
 
     /** Whether entries have to make room before a bundle may be in one. Takes no lock. */
@@ -110,7 +119,7 @@ final class Evictions {
     private boolean look(GroupState group, int database, long bytes, List<Section> sections) {
         EvictionPolicy policy = room.rules().policyOf(database);
         long used = group.memoryBytes(database);
-        long left = room.leftFor(database, used);
+        long left = room.leftFor(database, used, left());
         long slack = room.slackOf(database);
         // A write that does not even fit into an empty database must not cost all other keys.
         boolean canEvict = policy.evicts() && (bytes == 0 || bytes <= left + used);
@@ -143,7 +152,7 @@ final class Evictions {
             long mayStay = Math.max(0, left - bytes) + (canEvict ? slack : 0);
             sections.add(
                     new Section.DatabaseRoom(database, isFull ? 0 : Math.max(1, most / entriesInFlightMax), mayStay));
-            if (isFull && (room.isOverdrawn(database, used) || room.isOverdrawn(room.left()))) {
+            if (isFull && (room.isOverdrawn(database, used) || room.isOverdrawn(left()))) {
                 sections.add(new Section.Overdrawn(database));
             }
         }
@@ -194,7 +203,7 @@ final class Evictions {
             EvictionPolicy policy = room.rules().policyOf(database);
             long used = policy.evicts() ? group.memoryBytes(database) : 0;
             if (used > 0) {
-                long left = room.leftFor(database, used);
+                long left = room.leftFor(database, used, left());
                 most = Math.min(most, Math.max(0, left) + room.slackOf(database));
                 if (left < keptFree(group, database, left + used)
                         && group.victims(database, policy, 1, 1, 0).count() > 0) {

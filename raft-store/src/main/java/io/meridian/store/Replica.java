@@ -89,7 +89,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         this.applier = new Applier(group(), store.commands(), state, counters, files, waiters, effectListeners);
         this.raft = new RaftMember(store, membership, folder, applier, state, freshness, counters);
         this.progress = new Progress(state, raft, waiters);
-        this.evictions = new Evictions(store.room(), state, tuning.entriesInFlightMax());
+        this.evictions = new Evictions(store.room(), store.excessOf(group), state, tuning.entriesInFlightMax());
         this.uses = new UseUpkeep(store.room(), state);
         LeaderLog log = new LeaderLog(
                 raft,

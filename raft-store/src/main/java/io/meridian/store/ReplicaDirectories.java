@@ -57,14 +57,40 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         }
     }
 
-    /** Deletes the files of a closed replica whose group is no more; where that fails, they only take space. */
+    /** Removes the files of a closed replica whose group goes on without it, if there are any. */
+    void release(Membership membership) throws StoreException {
+        if (Files.exists(of(membership)) && membership.epoch().getNumber() > 0) {
+            ReplicaFolder folder = open(membership);
+            if (folder.epoch() != membership.epoch().getNumber()) {
+                setAside(membership, folder);
+            }
+        }
+        delete(membership);
+    }
+
+    /** Deletes the files of a closed replica, if there are any; where that fails, they only take space. */
     void delete(Membership membership) {
-        try (Stream<Path> files = Files.walk(of(membership))) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
+        // Moved first: the node may get a replica of the group again, and must not find half of this one then.
+        Path dropped = options.directory().resolve("dropped");
+        try {
+            deleteAll(dropped);
+            if (Files.exists(of(membership))) {
+                Files.move(of(membership), dropped, StandardCopyOption.ATOMIC_MOVE);
+                Folders.sync(options.directory());
+                deleteAll(dropped);
             }
         } catch (IOException | UncheckedIOException failed) {
             LOG.warn("{} is not needed any more, but cannot be deleted: {}", of(membership), failed.toString());
+        }
+    }
+
+    private static void deleteAll(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
         }
     }
 

@@ -59,16 +59,17 @@ final class StalenessProbe implements AutoCloseable {
         ledBy.forEach((leader, followers) -> {
             if (!isClosed) {
                 links.computeIfAbsent(leader, node -> new ProbeLink(self, node, channels, clock, this::learn))
-                        .ask(question(followers), times(followers));
+                        .ask(question(leader, followers), times(followers));
             }
         });
     }
 
-    private FreshnessQuestion.Builder question(List<Replica> followers) {
+    private FreshnessQuestion.Builder question(String leader, List<Replica> followers) {
         FreshnessQuestion.Builder question = FreshnessQuestion.newBuilder()
                 .setHadBetterNotLead(disk.isFull() || disk.hasHungLately(System.nanoTime()))
                 .setTakesNoWrites(disk.isLow() || disk.isHanging())
-                .setTakesNoEntries(!disk.hadRoomForEntries(0, true));
+                .setTakesNoEntries(!disk.hadRoomForEntries(0, true))
+                .setUnsharedBytes(OtherMemories.unsharedWith(leader, OtherMemories.heldBy(replicas.values())));
         for (Replica replica : followers) {
             question.addGroups(replica.group());
             if (replica.freshnessAnswers().isStalled()) {

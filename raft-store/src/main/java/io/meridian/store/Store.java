@@ -42,6 +42,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,7 @@ public final class Store implements AutoCloseable {
     private volatile int requiredLevel = GroupLevels.BASE;
     private final DiskSpace disk;
     private final OtherDisks otherDisks = new OtherDisks();
+    private final OtherMemories otherMemories = new OtherMemories();
     private final HangWatch hangWatch;
     private final ScheduledThreadPoolExecutor timers;
     // Alarms have a thread of their own: a tick may take its time, and alarms must be on time.
@@ -278,6 +280,19 @@ public final class Store implements AutoCloseable {
     }
 
     /**
+     * Ends the node's replica of a group that goes on without one here, if there is any, and removes its files; blocks
+     * some seconds at most. What a fail-over has left behind is set aside, as when the replica stays.
+     */
+    public void release(Membership without) throws StoreException {
+        Replica running = replicas.remove(without.group());
+        folders.remove(without.group());
+        if (running != null) {
+            running.close();
+        }
+        directories.release(without);
+    }
+
+    /**
      * Has other voters lead the groups that this node leads, and tells for each whether one does now. Blocks some
      * seconds at most. A node that is preferred as the leader gets the group back later.
      */
@@ -379,13 +394,16 @@ public final class Store implements AutoCloseable {
 
     /** Answers the questions of other nodes' stores; to be added to the node's server. */
     public BindableService service() {
-        return new StoreService(transport.self(), clock, wallClocks, otherDisks, replicas, folders);
+        return new StoreService(transport.self(), clock, wallClocks, otherDisks, otherMemories, replicas, folders);
     }
 
     private void tick() {
         lookWhetherDiskHangs();
         memoryBytesPeak.accumulate(memoryBytes());
         room.share(this::memoryByDatabase);
+        if (otherMemories.isAny()) {
+            otherMemories.look(OtherMemories.heldBy(replicas.values()));
+        }
         boolean hasDiskWork = disk.isShort();
         for (Replica replica : replicas.values()) {
             Callbacks.run(replica::tick);
@@ -547,6 +565,11 @@ public final class Store implements AutoCloseable {
 
     MemoryRoom room() {
         return room;
+    }
+
+    /** See {@link OtherMemories#excessOf}. */
+    LongSupplier excessOf(String group) {
+        return () -> otherMemories.excessOf(group);
     }
 
     DiskSpace disk() {

@@ -30,6 +30,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     private final NodeClock clock;
     private final WallClocks wallClocks;
     private final OtherDisks otherDisks;
+    private final OtherMemories otherMemories;
     private final Map<String, Replica> replicas;
     private final Map<String, ReplicaFolder> folders;
     // The newest stream of questions of each node that asks.
@@ -46,12 +47,14 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             NodeClock clock,
             WallClocks wallClocks,
             OtherDisks otherDisks,
+            OtherMemories otherMemories,
             Map<String, Replica> replicas,
             Map<String, ReplicaFolder> folders) {
         this.self = self;
         this.clock = clock;
         this.wallClocks = wallClocks;
         this.otherDisks = otherDisks;
+        this.otherMemories = otherMemories;
         this.replicas = replicas;
         this.folders = folders;
     }
@@ -202,6 +205,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             }
             otherDisks.hear(
                     node, question.getHadBetterNotLead(), question.getTakesNoWrites(), question.getTakesNoEntries());
+            otherMemories.hear(node, question.getUnsharedBytes());
             answers.onNext(answer(question));
         }
 
@@ -221,6 +225,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             // A broken connection may be noticed after the node has asked by another one.
             if (askers.remove(node, this)) {
                 otherDisks.forget(node);
+                otherMemories.hear(node, 0);
             }
         }
     }

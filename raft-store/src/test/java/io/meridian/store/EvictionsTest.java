@@ -40,7 +40,7 @@ final class EvictionsTest {
             MemoryRules.of(100_000).withPolicy(EvictionPolicy.ALLKEYS_LRU),
             () -> state.read(group -> group.memoryBytes()),
             () -> false);
-    private final Evictions evictions = new Evictions(room, state, 2);
+    private final Evictions evictions = new Evictions(room, () -> 0, state, 2);
     private final EntryBuilder builder = new EntryBuilder(room, evictions, clock, state, AllCommands.TABLE, 2);
     private final StoreTuning tuning = StoreTuning.of(2_000, StoreCluster.cadence(128L << 20));
     private final BatcherTest.FakeLog log = new BatcherTest().new FakeLog();

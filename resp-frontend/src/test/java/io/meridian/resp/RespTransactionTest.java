@@ -53,8 +53,7 @@ class RespTransactionTest {
 
             assertThat(client.readLine()).isEqualTo("-ERR not fresh after 1 ms");
             assertThat(client.readLine())
-                    .isEqualTo("-CLUSTERDOWN this node did not apply in time what the session has seen of group us/0,"
-                            + " nothing is watched");
+                    .isEqualTo("-CLUSTERDOWN no leader of group us/0 answered in time, nothing was applied");
             assertThat(client.readUntil("+PONG\r\n")).isEqualTo("+OK\r\n+QUEUED\r\n+OK\r\n+PONG\r\n");
 
             // What it waited for comes at last: it is not watched after all.

@@ -76,6 +76,8 @@ public enum Flag {
      * one with {@link #SECRETS}, and none of one that brings data ({@link #DENYOOM}). Never answered with nil.
      */
     AUDITED,
+    /** Notes the versions of its keys, which another node may have to tell: WATCH. */
+    WATCHES,
     /** Nodes send it to each other. To clients it is unknown. */
     FROM_NODES;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.forward;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.meridian.proto.ForwardReply;
 import java.util.ArrayDeque;
 
 /**
@@ -11,22 +11,22 @@ import java.util.ArrayDeque;
  *
  * <p>Safe for any thread.
  */
-final class AnswerQueue {
+final class AnswerQueue<T extends MessageLite> {
     /**
      * How many bytes of answers may wait before reads are refused: a few of the largest replies are never kept for one
      * far node.
      */
     static final long BYTES_MAX = 72L << 20;
 
-    private final ServerCallStreamObserver<ForwardReply> stream;
-    private final ArrayDeque<ForwardReply> waiting = new ArrayDeque<>();
+    private final ServerCallStreamObserver<T> stream;
+    private final ArrayDeque<T> waiting = new ArrayDeque<>();
     private long bytes;
     // Whether the next request is yet to be asked for.
     private boolean owesRequest;
     private boolean over;
 
     /** Takes over the stream's readiness; the first request comes after {@link #takeRequest}. */
-    AnswerQueue(ServerCallStreamObserver<ForwardReply> stream) {
+    AnswerQueue(ServerCallStreamObserver<T> stream) {
         this.stream = stream;
         stream.disableAutoRequest();
         stream.setOnReadyHandler(this::drain);
@@ -40,8 +40,12 @@ final class AnswerQueue {
         return BYTES_MAX - bytes;
     }
 
+    synchronized long waitingBytes() {
+        return bytes;
+    }
+
     /** Adds an answer that must not be lost; once the stream has ended it is dropped. */
-    synchronized void add(ForwardReply reply) {
+    synchronized void add(T reply) {
         if (!over) {
             waiting.add(reply);
             bytes += reply.getSerializedSize();
@@ -57,7 +61,7 @@ final class AnswerQueue {
 
     private synchronized void drain() {
         while (!over && stream.isReady()) {
-            ForwardReply next = waiting.poll();
+            T next = waiting.poll();
             if (next == null) {
                 break;
             }

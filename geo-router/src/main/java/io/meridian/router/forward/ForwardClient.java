@@ -7,8 +7,11 @@ import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.AppliedRequest;
 import io.meridian.proto.ForwardRequest;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
 import io.meridian.proto.ReadRequest;
 import io.meridian.proto.TurnRequest;
+import io.meridian.router.NewsStream;
 import io.meridian.router.Peers;
 import io.meridian.router.Turns;
 import java.util.List;
@@ -62,7 +65,9 @@ public final class ForwardClient implements Peers, AutoCloseable {
                         .setArgs(Wire.args(read.args()))
                         .setLinearizable(read.linearizable())
                         .setFloor(read.floor())
-                        .setIncarnation(read.incarnation()));
+                        .setIncarnation(read.incarnation())
+                        .setAwaitedIndex(read.awaited().index())
+                        .setPatienceMillis((int) Math.min(read.awaited().patienceMillis(), Integer.MAX_VALUE)));
         var _ = link(node).send(request, new ForwardLink.ReadCall(completion));
     }
 
@@ -102,6 +107,11 @@ public final class ForwardClient implements Peers, AutoCloseable {
         ForwardLink link = link(node);
         long id = link.send(request, new ForwardLink.TurnCall(completion));
         return () -> link.endTurn(id);
+    }
+
+    @Override
+    public NewsStream<NewsRequest> listen(String node, NewsStream<News> news) {
+        return new NewsCall(channels.apply(node), news);
     }
 
     @Override

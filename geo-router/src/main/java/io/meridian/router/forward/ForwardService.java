@@ -33,6 +33,7 @@ import io.meridian.proto.TurnRequest;
 import io.meridian.router.LocalRead;
 import io.meridian.router.LongReads;
 import io.meridian.router.Turns;
+import io.meridian.router.Versions;
 import io.meridian.router.topology.Consistency;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,21 +90,21 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
 
     @Override
     public StreamObserver<ForwardRequest> exchange(StreamObserver<ForwardReply> replies) {
-        Incoming incoming = new Incoming(new AnswerQueue((ServerCallStreamObserver<ForwardReply>) replies));
+        Incoming incoming = new Incoming(new AnswerQueue<>((ServerCallStreamObserver<ForwardReply>) replies));
         incoming.answers.add(ForwardReply.getDefaultInstance());
         incoming.answers.takeRequest();
         return incoming;
     }
 
     private final class Incoming implements StreamObserver<ForwardRequest> {
-        private final AnswerQueue answers;
+        private final AnswerQueue<ForwardReply> answers;
         // Attempts of bundles that failed because they came before their replica was started.
         private final Attempts<Wire.Sender> early = new Attempts<>();
         // Actions that end the turns of the other node's clients, and their waiting, by the ids of their requests.
         private final Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
         private volatile boolean isEnded;
 
-        Incoming(AnswerQueue answers) {
+        Incoming(AnswerQueue<ForwardReply> answers) {
             this.answers = answers;
         }
 
@@ -227,6 +228,9 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             if (command instanceof Command.Read read) {
                 return read.parser().parse(args);
             }
+            if (command.spec().has(Flag.WATCHES)) {
+                return Versions.of(args);
+            }
             if (command.spec().has(Flag.ENDS_TRANSACTION)) {
                 // Its commands only read: where one does not, that is its answer. They are decoded late, because they
                 // take many times as much then, and the read may have to wait.
@@ -269,6 +273,18 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                             request.getDatabase(),
                             request.getNumber(),
                             query(Wire.args(request.getArgs()))));
+            if (request.getAwaitedIndex() > replica.appliedIndex() && request.getPatienceMillis() > 0) {
+                // Not on the applier's thread. The sender bounds how many reads it has under way.
+                var _ = replica.whenApplied(
+                        request.getAwaitedIndex(),
+                        Math.min(request.getPatienceMillis(), waitMillisMax),
+                        _ -> readers.execute(() -> begin(reading, request, replica)));
+            } else {
+                begin(reading, request, replica);
+            }
+        }
+
+        private void begin(Reading reading, ReadRequest request, Replica replica) {
             // What is newest covers every floor that is true, and waits for none that a client has invented.
             if (request.getLinearizable()
                     || replica.floorOf(request.getIncarnation(), request.getFloor()) > replica.appliedIndex()) {

@@ -3,9 +3,10 @@ package io.meridian.router.topology;
 
 import io.meridian.proto.Lineage;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The replicas that share one log: its voters, and learners on all other nodes.
+ * The replicas that share one log: its voters, and learners on all other nodes, or on some in each region.
  *
  * @param id names the region in which the group began
  * @param home the region in which it is led now; the voters are there, or some of them
@@ -23,5 +24,10 @@ public record Group(GroupId id, RegionId home, List<NodeId> voters, List<NodeId>
     /** Whether the node has a replica of this group, as voter or learner. */
     public boolean isOn(NodeId node) {
         return voters.contains(node) || learners.contains(node);
+    }
+
+    /** The nodes that have a replica, the voters first. */
+    public List<NodeId> nodes() {
+        return Stream.concat(voters.stream(), learners.stream()).toList();
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
  * All regions, nodes and groups of a cluster.
  *
  * <p>Immutable. In the one that a configuration seeds, every region is home to the groups that {@link Seeding} gives
- * it. {@link TopologyEdit} makes later ones. Each node has a replica of each group.
+ * it. {@link TopologyEdit} makes later ones. Each node has a replica of each group, unless its
+ * region's are {@linkplain #replicasMax limited}.
  */
 public final class Topology {
     private final TopologyRecord record;
@@ -68,7 +70,11 @@ public final class Topology {
                 throw new IllegalArgumentException("group " + group.getId() + " cannot have the voters " + voters);
             }
             GroupId id = GroupId.parse(group.getId());
-            List<NodeId> learners = nodes.keySet().stream()
+            Set<String> named = namedLearnersOf(group);
+            List<NodeId> learners = nodes.values().stream()
+                    .filter(node -> replicasMax(node.region()).isEmpty()
+                            || named.contains(node.id().name()))
+                    .map(NodeAddress::id)
                     .filter(node -> !voters.contains(node))
                     .toList();
             groups.put(id, new Group(id, new RegionId(group.getHome()), voters, learners, group.getLineage()));
@@ -79,6 +85,26 @@ public final class Topology {
         if (groups.isEmpty()) {
             throw new IllegalArgumentException("a topology has at least one region");
         }
+    }
+
+    /** The nodes that have a replica of a group also where their region's are limited, beside its voters. */
+    private Set<String> namedLearnersOf(GroupRecord group) {
+        Set<String> named = new HashSet<>(group.getLearnersList());
+        named.addAll(group.getOutgoingList());
+        named.add(group.getLineage().getEpoch().getSource());
+        if (record.getMove().getSource().equals(group.getId())) {
+            // Whichever voter leads the target reads the keys from its own replica of the source.
+            record.getGroupsList().stream()
+                    .filter(target -> target.getId().equals(record.getMove().getTarget()))
+                    .forEach(target -> named.addAll(target.getVotersList()));
+        }
+        return named;
+    }
+
+    /** How many nodes of a region have a replica of each group, unless more vote in it; empty where all have. */
+    public OptionalInt replicasMax(RegionId region) {
+        int max = record.getReplicasOrDefault(region.name(), 0);
+        return max == 0 ? OptionalInt.empty() : OptionalInt.of(max);
     }
 
     private static TopologyRecord seed(String cluster, List<Region> regions, Seeding seeding) {

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -73,7 +74,7 @@ public final class TopologyEdit {
         return resumes || !next.build().equals(before.record());
     }
 
-    /** Adds a node as a learner of all groups, or gives one that is there another address. */
+    /** Adds a node without a vote, or gives one that is there another address. */
     public void addNode(NodeAddress node) throws RefusedException {
         Topology now = now();
         for (NodeAddress other : now.nodes()) {
@@ -237,6 +238,29 @@ public final class TopologyEdit {
         return !changed.isEmpty();
     }
 
+    /**
+     * Has each group keep replicas on so many nodes of a region, voters included.
+     *
+     * @param max from 1; empty for all nodes
+     */
+    public void limitReplicas(RegionId region, OptionalInt max) throws RefusedException {
+        if (now().nodesOf(region).isEmpty()) {
+            throw new RefusedException(UnknownName.region(region, before));
+        }
+        max.ifPresentOrElse(count -> next.putReplicas(region.name(), count), () -> next.removeReplicas(region.name()));
+    }
+
+    /**
+     * Spreads the learners evenly over the nodes of those regions whose replicas are limited.
+     *
+     * @param isThere whether a node answers: only these are given replicas
+     */
+    public void balanceLearners(List<RegionId> regions, Predicate<NodeId> isThere) {
+        Learners learners = new Learners(before, next, isThere);
+        regions.forEach(learners::even);
+        learners.write();
+    }
+
     private void make(Votes.Move move) throws RefusedException {
         setVoters(
                 move.group(),
@@ -389,12 +413,21 @@ public final class TopologyEdit {
                 .setEpoch(epoch.toBuilder().setNumber(version));
     }
 
+    /** The next version, whose change is under way, in a cluster whose nodes all answer. */
+    public Topology ordered(String description, String run, Predicate<GroupId> isLed) {
+        return ordered(description, run, isLed, _ -> true);
+    }
+
     /**
      * The next version, whose change is under way.
      *
      * @param isLed whether a group has a leader now
+     * @param isThere whether a node answers: only these are given replicas where those are limited
      */
-    public Topology ordered(String description, String run, Predicate<GroupId> isLed) {
+    public Topology ordered(String description, String run, Predicate<GroupId> isLed, Predicate<NodeId> isThere) {
+        Learners learners = new Learners(before, next, isThere);
+        learners.write();
+        awaited.addAll(learners.writeOutgoing());
         for (GroupRecord.Builder group : next.getGroupsBuilderList()) {
             if (group.getLineage().getSince() != version && isLed.test(GroupId.parse(group.getId()))) {
                 group.getLineageBuilder().setHasBegun(true);
@@ -435,10 +468,15 @@ public final class TopologyEdit {
                 .forEach(next::addNodes);
         next.getGroupsBuilderList().stream()
                 .filter(group -> isSettled.test(settled.group(GroupId.parse(group.getId()))))
-                .forEach(group -> group.getLineageBuilder()
+                .forEach(group -> group.clearOutgoing()
+                        .getLineageBuilder()
                         .setHasBegun(true)
                         .getEpochBuilder()
                         .clearSource());
+        settled.record().getReplicasMap().keySet().stream()
+                .filter(region -> next.getNodesList().stream()
+                        .noneMatch(node -> node.getRegion().equals(region)))
+                .forEach(next::removeReplicas);
         next.getChangeBuilder().setIsUnderWay(false).clearAwaited();
         return new Topology(next.build());
     }

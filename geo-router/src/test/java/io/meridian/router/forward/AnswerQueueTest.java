@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Answers to a node that reads slowly. */
 class AnswerQueueTest {
     private final Network network = new Network();
-    private final AnswerQueue queue = new AnswerQueue(network);
+    private final AnswerQueue<ForwardReply> queue = new AnswerQueue<>(network);
 
     @Test
     void aRequestIsTakenOnlyWhileNoAnswerWaits() {

@@ -5,12 +5,20 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
+import io.meridian.router.NewsStream;
 import io.meridian.router.Peers;
 import io.meridian.router.Turns;
 import java.util.List;
 
 /** There is no other node; a test that has one overrides what it is asked. */
 public class NoPeers implements Peers {
+    @Override
+    public NewsStream<NewsRequest> listen(String node, NewsStream<News> news) {
+        throw new UnsupportedOperationException("each node here has all replicas");
+    }
+
     @Override
     public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
         completion.failed(Bundle.Outcome.NOT_APPLIED, "no node " + node);

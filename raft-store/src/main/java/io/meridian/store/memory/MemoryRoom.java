@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * <p>The measure is the engine's own account, which falls with each removal; garbage has no part in it. The heap is
  * only asked whether it is so full of other things that the account must not grow for now. For any thread.
  *
- * <p>All nodes hold all databases, and each leader evicts only keys of its own. A database with less than its share
+ * <p>A node holds databases of many groups, and each leader evicts only keys of its own. A database with less than its share
  * must not evict because another region's data grows. So it is lent room while others have more than theirs and can
  * evict: their leaders see that the node is over its limit, and give the room back.
  */
@@ -100,7 +100,12 @@ public final class MemoryRoom {
      * same time.
      */
     public long leftFor(int database, long usedByIt) {
-        long left = left() + lent.to(database);
+        return leftFor(database, usedByIt, left());
+    }
+
+    /** The same where so many bytes are left on the fullest node that has the database. */
+    public long leftFor(int database, long usedByIt, long leftOnNode) {
+        long left = leftOnNode + lent.to(database);
         return Math.min(left < 0 ? -partOf(-left, usedByIt) : left, rules.bytesMaxOf(database) - usedByIt);
     }
 

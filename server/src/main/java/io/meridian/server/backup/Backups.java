@@ -2,9 +2,11 @@
 package io.meridian.server.backup;
 
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.Topology;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
+import io.meridian.server.admin.OwnReplicasOrder;
 import io.meridian.server.config.BackupSettings;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.doctor.Doctor;
@@ -25,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,14 +69,19 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Begins to make backups where they are configured, and adds the orders; to be closed before the store. */
-    public static AutoCloseable start(NodeConfig config, Store store, Meters meters, Orders orders, Doctor doctor) {
+    public static AutoCloseable start(
+            NodeConfig config, Store store, Supplier<Topology> topology, Meters meters, Orders orders, Doctor doctor) {
         if (config.backup().isEmpty()) {
             orders.add("backup", Order.Right.OPERATE, _ -> Outcome.refused(Targets.NONE));
             orders.add("backups", Order.Right.READ, _ -> Outcome.refused(Targets.NONE));
             return () -> {};
         }
         Backups backups = new Backups(config, config.backup().get(), store, meters);
-        orders.add("backup", Order.Right.OPERATE, new BackupOrder(store, backups::of, backups.backupThread));
+        orders.add(
+                "backup",
+                Order.Right.OPERATE,
+                new OwnReplicasOrder(
+                        new BackupOrder(store, backups::of, backups.backupThread), config.node(), topology));
         orders.add("backups", Order.Right.READ, new BackupListing(backups.target, config.cluster()));
         doctor.check("backups", backups::findings);
         PlaceMarks marks =

@@ -270,8 +270,10 @@ public final class CatalogKeeper implements AutoCloseable {
     /** Nobody tells a node that was removed, nor one that has seeded itself with other nodes than the cluster's. */
     private void askWhereStale() {
         List<NodeId> others = others(topology());
+        List<Replica> replicas = store.replicas();
         if (others.isEmpty()
-                || store.replicas().stream().allMatch(replica -> replica.stalenessMillis() < STALE_MILLIS)) {
+                || (!replicas.isEmpty()
+                        && replicas.stream().allMatch(replica -> replica.stalenessMillis() < STALE_MILLIS))) {
             return;
         }
         NodeId asked = others.get(Math.floorMod(turn++, others.size()));

@@ -100,7 +100,7 @@ record Changes(CatalogKeeper keeper) {
                         + progress(survey).message().replace("\n", "; ")
                         + "). Wait for it, or, where it cannot end, add --supersede");
             }
-            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed);
+            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             requireUnderstood(survey);
             for (Group group : next.groups()) {
                 requireMajority(group, survey, wish);

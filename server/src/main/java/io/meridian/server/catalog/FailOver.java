@@ -78,7 +78,7 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                                         + ". What was acknowledged after the source was last whole may be lost: the entries known to be missing, and all that the old voters have taken since or still take")
                         .with(losses);
             }
-            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed);
+            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             if (!isCatalogLost) {
                 return new Changes(keeper).propose(next, survey);
             }

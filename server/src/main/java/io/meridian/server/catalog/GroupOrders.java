@@ -13,13 +13,17 @@ import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
+import io.meridian.server.admin.Table;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * The orders that add and remove groups, and spread their votes; docs/groups.md has their parameters.
+ * The orders that add and remove groups, and spread their votes and replicas; docs/groups.md has their parameters.
  *
  * @param contents names for an edit the databases or keys that a group has
  */
@@ -28,6 +32,8 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Function<Gr
         orders.add("add-group", Order.Right.ADMIN, this::addGroup);
         orders.add("remove-group", Order.Right.ADMIN, this::removeGroup);
         orders.add("balance", Order.Right.ADMIN, this::balance);
+        orders.add("replicas", Order.Right.READ, _ -> showReplicas());
+        orders.add("limit-replicas", Order.Right.ADMIN, this::limitReplicas);
     }
 
     private Outcome addGroup(Order.Request request) {
@@ -66,7 +72,50 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Function<Gr
                 // A dry run shows where all rounds lead.
                 goesOn = edit.balanceOnce(regions, survey::mayVote) && request.isDryRun();
             }
+            // Last, when it is known where the votes are.
+            if (!edit.isAny() || request.isDryRun()) {
+                edit.balanceLearners(regions, survey::mayVote);
+            }
         });
+    }
+
+    private Outcome limitReplicas(Order.Request request) {
+        RegionId region = new RegionId(request.one("region"));
+        String count = request.one("count");
+        if (!count.matches("all|[1-9][0-9]{0,3}")) {
+            throw new IllegalArgumentException(
+                    "'" + count + "' is no count of replicas: give a number from 1, or 'all'");
+        }
+        OptionalInt max = count.equals("all") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(count));
+        String description =
+                "keep each group on " + (max.isEmpty() ? "all" : count + " of the") + " nodes of " + region;
+        AtomicReference<Topology> planned = new AtomicReference<>();
+        Outcome outcome = changes.make(TopologyOrders.wish(request, description), (edit, survey) -> {
+            edit.limitReplicas(region, max);
+            edit.balanceLearners(List.of(region), survey::mayVote);
+            planned.set(edit.now());
+        });
+        Topology shown = Optional.ofNullable(planned.get()).orElseGet(changes.keeper()::topology);
+        return outcome.table().isPresent() ? outcome.with(replicasOf(shown)) : outcome;
+    }
+
+    private Outcome showReplicas() {
+        Topology now = changes.keeper().topology();
+        return Outcome.done(now.regions().stream()
+                        .map(region -> region.id() + ": each group on "
+                                + now.replicasMax(region.id()).stream()
+                                        .mapToObj(max -> max + " of the")
+                                        .findFirst()
+                                        .orElse("all")
+                                + " nodes")
+                        .collect(Collectors.joining("\n")))
+                .with(replicasOf(now));
+    }
+
+    private static Table replicasOf(Topology topology) {
+        Table table = new Table("group", "home", "voters", "learners");
+        topology.groups().forEach(group -> table.add(group.id(), group.home(), group.voters(), group.learners()));
+        return table;
     }
 
     private static void requireRegion(RegionId region, Topology topology) throws RefusedException {

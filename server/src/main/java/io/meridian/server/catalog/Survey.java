@@ -117,10 +117,12 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
         return lines;
     }
 
+    /** Also where the node is to have no replica of the group. */
     private boolean hasCaughtUp(NodeId node, Group group) {
-        return of(node, group)
-                .filter(report -> report.getIsServing() && report.getStalenessMillis() < CAUGHT_UP_MILLIS)
-                .isPresent();
+        return !group.isOn(node)
+                || of(node, group)
+                        .filter(report -> report.getIsServing() && report.getStalenessMillis() < CAUGHT_UP_MILLIS)
+                        .isPresent();
     }
 
     /** A row for each node of a topology, this one or a next one. */

@@ -5,8 +5,10 @@ import io.meridian.server.cli.AdminPort.Parameter;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Spec;
             GroupCommands.Add.class,
             GroupCommands.Remove.class,
             GroupCommands.Balance.class,
+            GroupCommands.Show.class,
+            GroupCommands.Limit.class,
             TopologyCommands.SwitchOver.class,
             TopologyCommands.FailOver.class,
             MoveCommands.Show.class,
@@ -103,9 +107,13 @@ public final class AdminCommand implements Runnable {
             mixinStandardHelpOptions = true,
             footer = {"", "Ends with 65 when replicas differ, and with 69 when some could not be compared."})
     static final class Verify extends OrderCommand {
+        @Option(names = "--group", paramLabel = "GROUP", description = "Only this group, as us-east/0.")
+        private @Nullable String group;
+
         @Override
         List<Parameter> parameters() {
-            return List.of(new Parameter("run", UUID.randomUUID().toString()));
+            Parameter run = new Parameter("run", UUID.randomUUID().toString());
+            return group == null ? List.of(run) : List.of(run, new Parameter("group", group));
         }
     }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands of {@code meridian admin} that add and remove groups, and spread their votes. */
+/** The commands of {@code meridian admin} that add and remove groups, and spread their votes and replicas. */
 final class GroupCommands {
     private GroupCommands() {}
 
@@ -53,7 +53,8 @@ final class GroupCommands {
 
     @Command(
             name = "balance",
-            description = "Spreads the votes evenly over the nodes of each region, while the groups are used.",
+            description =
+                    "Spreads the votes, and limited replicas, evenly over the nodes of each region, while the groups are used.",
             mixinStandardHelpOptions = true,
             footer = {
                 "",
@@ -69,6 +70,32 @@ final class GroupCommands {
             if (region != null) {
                 parameters.add(new Parameter("region", region));
             }
+        }
+    }
+
+    @Command(
+            name = "replicas",
+            description = "Shows which nodes have a replica of each group.",
+            mixinStandardHelpOptions = true)
+    static final class Show extends OrderCommand {}
+
+    @Command(
+            name = "limit-replicas",
+            description =
+                    "Keeps each group on only so many nodes of a region, so that more nodes bring more memory and writes.",
+            mixinStandardHelpOptions = true,
+            footer = {"", "The other nodes go on serving all databases, through those. " + TopologyCommands.GOES_ON})
+    static final class Limit extends TopologyCommands.Change {
+        @Parameters(index = "0", paramLabel = "REGION", description = "Whose nodes.")
+        private String region = "";
+
+        @Parameters(index = "1", paramLabel = "COUNT", description = "How many, voters included, as 3; or 'all'.")
+        private String count = "";
+
+        @Override
+        void addTo(List<Parameter> parameters) {
+            parameters.add(new Parameter("region", region));
+            parameters.add(new Parameter("count", count));
         }
     }
 }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What all nodes have told of themselves at about one time.
@@ -34,8 +33,7 @@ record Checkups(Topology topology, Map<String, Checkup> told, Map<String, String
 
     /** The nodes that are to have a replica of the group, the voters first. */
     static List<String> nodesOf(Group group) {
-        return names(Stream.concat(group.voters().stream(), group.learners().stream())
-                .toList());
+        return names(group.nodes());
     }
 
     /** Empty where the node is silent, or has no such replica. */

@@ -183,7 +183,7 @@ public final class Exports implements AutoCloseable {
                 .map(group -> store.replica(group)
                         .filter(Replica::isServing)
                         .orElseThrow(() -> new IllegalArgumentException("this node has no replica of database "
-                                + database.name() + " that serves: ask another")))
+                                + database.name() + " that serves: ask another, see 'admin replicas'")))
                 .toList();
     }
 

@@ -43,8 +43,6 @@ final class MoveAttempt {
     private final MoveRecord move;
     private final Layout from;
     private final Layout to;
-    private final Replica source;
-    private final Replica target;
     private final Steps ofSource;
     private final Steps ofTarget;
     private final Errands errands;
@@ -52,12 +50,10 @@ final class MoveAttempt {
     // When the round began for which clients wait.
     private OptionalLong lastRoundNanos = OptionalLong.empty();
 
-    MoveAttempt(MoveRecord move, Replica source, Replica target, Errands errands, Moves moves) {
+    MoveAttempt(MoveRecord move, Errands errands, Moves moves) {
         this.move = move;
         this.from = Topology.layoutOf(move.getFrom());
         this.to = Topology.layoutOf(move.getTo());
-        this.source = source;
-        this.target = target;
         this.ofSource = new Steps(errands, move.getSource(), move.getDatabase());
         this.ofTarget = new Steps(errands, move.getTarget(), move.getDatabase());
         this.errands = errands;
@@ -93,7 +89,7 @@ final class MoveAttempt {
     }
 
     /** Copies the keys and switches to the target, behind {@link #settle}; gives the new layout. */
-    Layout carryOut() throws InterruptedException {
+    Layout carryOut(Replica source, Replica target) throws InterruptedException {
         moves.progress("removes what earlier moves have left", 0, 0);
         ofSource.sweep();
         ofTarget.sweep();
@@ -101,21 +97,24 @@ final class MoveAttempt {
         DepartingKeys keys = source.departing();
         long total = keys.memoryBytes(move.getDatabase());
         // How much a prefix has shows only while it is copied.
-        requireRoom(to.has(move.getSource()) ? 0 : total);
-        long apartMillis = requireCalendars();
+        requireRoom(source, to.has(move.getSource()) ? 0 : total);
+        long apartMillis = requireCalendars(source, target);
         ofTarget.take(Step.EXPECT, from);
-        try (Copy copy =
-                new Copy(keys, keys.begin(move.getDatabase(), from, to, move.getTarget()), ofTarget, this::check)) {
+        try (Copy copy = new Copy(
+                keys,
+                keys.begin(move.getDatabase(), from, to, move.getTarget()),
+                ofTarget,
+                bytes -> check(source, target, bytes))) {
             while (copy.walk()) {
                 moves.progress("copies keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
             Set<String> nodes = awaitCopy(copy, total);
             moves.progress("copies keys that have changed meanwhile", total, total + 1);
             catchUp(copy);
-            if (Math.abs(requireCalendars() - apartMillis) > CALENDARS_MILLIS_MAX) {
+            if (Math.abs(requireCalendars(source, target) - apartMillis) > CALENDARS_MILLIS_MAX) {
                 throw Setback.passing("a clock has jumped");
             }
-            return switchOver(copy, nodes);
+            return switchOver(source, target, copy, nodes);
         }
     }
 
@@ -137,7 +136,7 @@ final class MoveAttempt {
     }
 
     /** Looks whether the copy may go on with a piece of so many bytes of heap. */
-    private void check(long bytes) {
+    private void check(Replica source, Replica target, long bytes) {
         if (lastRoundNanos.isPresent()) {
             // Clients wait now, and unless a large key has just changed, the end is nearer than the way back.
             if (millisSince(lastRoundNanos.getAsLong()) > move.getPauseMillis()) {
@@ -149,14 +148,14 @@ final class MoveAttempt {
         if (!target.isLeader() || !moves.underWay().equals(Optional.of(move))) {
             throw Setback.passing("the move has another leader, or was cancelled");
         }
-        requireRoom(bytes);
+        requireRoom(source, bytes);
     }
 
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
-    private void requireRoom(long bytes) {
+    private static void requireRoom(Replica source, long bytes) {
         long room = source.departing().roomBytes();
         if (room < bytes + ROOM_BYTES_MIN) {
             throw Setback.lasting("each node needs memory for a copy of the keys, and has only " + Math.max(0, room)
@@ -165,7 +164,7 @@ final class MoveAttempt {
     }
 
     /** Refuses calendars that differ. Returns the target's lead over its calendar, less the source's. */
-    private long requireCalendars() {
+    private static long requireCalendars(Replica source, Replica target) {
         long millis = Math.abs(source.calendarMicros() - target.calendarMicros()) / 1_000;
         if (millis > CALENDARS_MILLIS_MAX) {
             throw Setback.passing("the clocks of the two groups differ by " + millis
@@ -191,7 +190,8 @@ final class MoveAttempt {
         }
     }
 
-    private Layout switchOver(Copy copy, Set<String> nodes) throws InterruptedException {
+    private Layout switchOver(Replica source, Replica target, Copy copy, Set<String> nodes)
+            throws InterruptedException {
         if (!source.isLive() || source.stalenessMillis() > move.getPauseMillis() + CALENDARS_MILLIS_MAX) {
             throw Setback.passing("the leader of " + move.getTarget() + " is behind in group " + move.getSource());
         }

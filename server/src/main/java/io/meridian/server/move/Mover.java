@@ -39,6 +39,7 @@ public final class Mover implements AutoCloseable {
 
     private final List<Database> databases;
     private final Store store;
+    private final Router router;
     private final Layouts layouts;
     private final Errands errands;
     private final Moves moves;
@@ -56,6 +57,7 @@ public final class Mover implements AutoCloseable {
     public Mover(List<Database> databases, Store store, Router router, Moves moves) {
         this.databases = databases;
         this.store = store;
+        this.router = router;
         this.layouts = router.layouts();
         this.errands = router.errands();
         this.moves = moves;
@@ -93,9 +95,13 @@ public final class Mover implements AutoCloseable {
     }
 
     private List<LeftOvers.Shown> shown() {
-        return store.replicas().stream()
+        // Of a group without a replica here, the provider's tells.
+        return router.replicas().stream()
                 .map(replica -> new LeftOvers.Shown(
-                        replica.group(), replica.isLeader(), replica.isServing(), replica.residences()))
+                        replica.group(),
+                        replica.isLeader(),
+                        replica.isServing() || replica.isLive(),
+                        replica.residences()))
                 .toList();
     }
 
@@ -180,8 +186,16 @@ public final class Mover implements AutoCloseable {
             return;
         }
         if (holding.generation() == from.generation() && failure.isEmpty() && !move.getIsCancelled()) {
+            // Where replicas are limited, this node may have been given one only for the move, and still copy it.
+            if (!router.hasReplica(move.getSource())) {
+                moves.progress(
+                        "waits until the leader of " + move.getTarget() + " has a replica of " + move.getSource(),
+                        0,
+                        0);
+                return;
+            }
             try {
-                holding = attempt.carryOut();
+                holding = attempt.carryOut(replica(move.getSource()), replica(move.getTarget()));
             } catch (RuntimeException failed) {
                 // At once: clients may be waiting.
                 var _ = attemptAt(move).settle();
@@ -204,7 +218,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private MoveAttempt attemptAt(MoveRecord move) {
-        return new MoveAttempt(move, replica(move.getSource()), replica(move.getTarget()), errands, moves);
+        return new MoveAttempt(move, errands, moves);
     }
 
     private Replica replica(String group) {

@@ -5,6 +5,8 @@ import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.router.Layouts;
 import io.meridian.router.topology.Database;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.Topology;
 import io.meridian.server.catalog.Moves;
 import io.meridian.server.doctor.Finding;
 import io.meridian.server.doctor.Finding.Severity;
@@ -16,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Holds the layouts that this node goes by against what its replicas serve. Safe for any thread. */
-public record Whereabouts(List<Database> databases, Store store, Layouts layouts, Moves moves) {
+public record Whereabouts(List<Database> databases, Store store, Topology topology, Layouts layouts, Moves moves) {
     /**
      * Why clients would be sent to a group that no longer has their keys. After a restore only the replicas know of
      * moves, and the router takes a moment to hear it from them.
@@ -27,8 +29,7 @@ public record Whereabouts(List<Database> databases, Store store, Layouts layouts
                         .filter(shown ->
                                 shown.generation() > layouts.now(database.id()).generation())
                         // Else the node would never be ready, for the sake of one database.
-                        .filter(shown -> shown.groups().stream()
-                                .allMatch(group -> store.replica(group).isPresent()))
+                        .filter(shown -> shown.groups().stream().allMatch(this::exists))
                         .isPresent())
                 .findFirst()
                 .map(database -> "database " + database.name() + " has moved, and the node is about to follow it");
@@ -41,14 +42,21 @@ public record Whereabouts(List<Database> databases, Store store, Layouts layouts
             Layout holding = newest(database);
             for (String group : holding.groups()) {
                 Replica replica = store.replica(group).orElse(null);
-                if (replica == null) {
-                    found.add(unserved(database, group, "which the node has no replica of"));
-                } else if (replica.isLeader() && replica.isServing() && lacks(replica, database, holding)) {
+                if (!exists(group)) {
+                    found.add(unserved(database, group, "which the cluster does not have"));
+                } else if (replica != null
+                        && replica.isLeader()
+                        && replica.isServing()
+                        && lacks(replica, database, holding)) {
                     found.add(unserved(database, group, "which does not have them, or has given them away"));
                 }
             }
         }
         return found;
+    }
+
+    private boolean exists(String group) {
+        return topology.findGroup(GroupId.parse(group)).isPresent();
     }
 
     /** The databases that are not moving. */

@@ -15,6 +15,7 @@ import io.meridian.server.admin.Operators;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
+import io.meridian.server.admin.OwnReplicasOrder;
 import io.meridian.server.audit.AuditLog;
 import io.meridian.server.backup.Backups;
 import io.meridian.server.catalog.CatalogCalls;
@@ -292,8 +293,9 @@ public final class Node implements AutoCloseable {
                         serving.store(),
                         serving.router().layouts())
                 .addTo(orders);
-        orders.add("verify", Order.Right.OPERATE, verifications);
-        started("backups", Backups.start(config, serving.store(), meters, orders, doctor));
+        orders.add(
+                "verify", Order.Right.OPERATE, new OwnReplicasOrder(verifications, config.node(), serving::topology));
+        started("backups", Backups.start(config, serving.store(), serving::topology, meters, orders, doctor));
         started(
                 "exports",
                 new Exports(

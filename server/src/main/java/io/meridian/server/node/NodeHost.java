@@ -64,7 +64,8 @@ final class NodeHost implements Host {
                         commands,
                         groups,
                         this::layoutOf));
-        this.region = new RegionReport(config, store, topology);
+        this.region =
+                new RegionReport(config, store, topology, group -> router.get().leaderOf(group));
     }
 
     /** Takes samples for INFO's figures about the last seconds; to be called some times a second. */

@@ -33,7 +33,7 @@ final class NodeReplicas {
 
     /** Told of replicas that come and go, one at a time. */
     interface Listener {
-        /** Tells of a replica; the group of a late one was added while the node ran, and has no databases here. */
+        /** Tells of a replica; a late one was given to the node while it ran, and no client needs it yet. */
         void added(Replica replica, boolean isLate);
 
         void dropped(String group);
@@ -102,7 +102,12 @@ final class NodeReplicas {
                     topology.version(),
                     group.lineage());
             Optional<Replica> running = store.replica(members.group());
-            if (running.isPresent()) {
+            if (!group.isOn(config.node())) {
+                if (byGroup.remove(members.group()) != null) {
+                    listeners.forEach(listener -> listener.dropped(members.group()));
+                }
+                store.release(members);
+            } else if (running.isPresent()) {
                 running.get().members().want(members, preferredLeader(group, topology));
             } else {
                 Replica started = store.start(members, preferredLeader(group, topology));

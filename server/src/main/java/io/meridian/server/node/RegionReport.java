@@ -9,7 +9,6 @@ import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -32,9 +32,13 @@ final class RegionReport {
     private final NodeConfig config;
     private final Store store;
     private final Supplier<Topology> topology;
+    private final Function<String, Optional<String>> leaders;
     private final String id;
 
-    RegionReport(NodeConfig config, Store store, Supplier<Topology> topology) {
+    /** @param leaders tells who leads a group, also one of which this node has no replica */
+    RegionReport(
+            NodeConfig config, Store store, Supplier<Topology> topology, Function<String, Optional<String>> leaders) {
+        this.leaders = leaders;
         this.config = config;
         this.store = store;
         this.topology = topology;
@@ -54,8 +58,7 @@ final class RegionReport {
                 .filter(group -> group.home().equals(config.region()))
                 .map(group -> group.id().toString())
                 .reduce((first, later) -> later.equals(mainGroup) ? later : first)
-                .flatMap(store::replica)
-                .flatMap(Replica::leader)
+                .flatMap(leaders)
                 .orElse("");
         List<Shard.Node> nodes = new ArrayList<>();
         // This node answers also in the moment after its removal.

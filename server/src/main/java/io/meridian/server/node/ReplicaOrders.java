@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.UnknownName;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Orders;
 import io.meridian.server.admin.Outcome;
+import io.meridian.server.admin.OwnReplicasOrder;
 import io.meridian.store.Replacement;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -18,7 +20,15 @@ import java.util.stream.Collectors;
 /** The orders that concern the replicas of one node: {@code replace-node} and {@code hand-over}. */
 record ReplicaOrders(String self, Store store, Supplier<Topology> topology) {
     void addTo(Orders orders) {
-        orders.add("replace-node", Order.Right.OPERATE, this::replaceNode);
+        orders.add(
+                "replace-node",
+                Order.Right.OPERATE,
+                new OwnReplicasOrder(
+                        this::replaceNode,
+                        new NodeId(self),
+                        topology,
+                        (request, group) ->
+                                group.voters().stream().map(NodeId::name).anyMatch(request.one("name")::equals)));
         orders.add("hand-over", Order.Right.OPERATE, this::handOver);
     }
 

@@ -14,10 +14,12 @@ import io.meridian.rest.RestServer;
 import io.meridian.router.Counters;
 import io.meridian.router.Credentials;
 import io.meridian.router.LongReads;
+import io.meridian.router.Providing;
 import io.meridian.router.Router;
 import io.meridian.router.Turns;
 import io.meridian.router.forward.ForwardClient;
 import io.meridian.router.forward.ForwardService;
+import io.meridian.router.forward.NewsService;
 import io.meridian.router.tls.ClientTls;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.topology.GroupId;
@@ -64,6 +66,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -182,6 +185,7 @@ public final class Serving implements AutoCloseable {
             opened(catalog);
             Turns turns = new Turns(System::nanoTime, shared.heapBytes() / REQUEST_ROOM_SHARE / 2);
             LongReads longReads = new LongReads();
+            AtomicReference<Providing> providing = new AtomicReference<>();
             every(timer, TURN_MILLIS, "passing on turns of clients that wait", turns::tick);
             // Before the replicas: each may lead as soon as it is started, while others are loaded, and is asked then.
             this.peerServer = startPeerServer(
@@ -192,6 +196,7 @@ public final class Serving implements AutoCloseable {
                             store.service(),
                             new CatalogService(config, catalog, oversight.audit()),
                             oversight.doctor().service(),
+                            new NewsService(() -> Optional.ofNullable(providing.get()), handlers),
                             new ForwardService(
                                     replicas.byGroup(),
                                     AllCommands.TABLE,
@@ -208,6 +213,8 @@ public final class Serving implements AutoCloseable {
             Counters counters = new Counters(AllCommands.TABLE, oversight.audit(), oversight.tracer());
             NodeHost host = new NodeHost(config, store, limits, counters, this::router, catalog::topology);
             this.router = router(found.topology(), forward, turns, longReads, host, counters);
+            providing.set(router.providing());
+            opened((AutoCloseable) router::closeNews);
             every(timer, SAMPLE_MILLIS, "counting what was done", host::sample);
             this.mover = opened(new Mover(config.catalog().databases(), store, router, catalog.moves()));
             every(timer, IDLE_MILLIS, "looking after connections and moves", this::tend);
@@ -356,6 +363,7 @@ public final class Serving implements AutoCloseable {
     /** Has all parts go by another version of the topology. */
     void follow(Topology topology) throws StoreException {
         router.topology(topology);
+        router.followReplicas();
         replicas.follow(topology);
         router.followReplicas();
         mover.look();
@@ -370,7 +378,7 @@ public final class Serving implements AutoCloseable {
     }
 
     Whereabouts whereabouts() {
-        return new Whereabouts(config.catalog().databases(), store, router.layouts(), catalog.moves());
+        return new Whereabouts(config.catalog().databases(), store, topology(), router.layouts(), catalog.moves());
     }
 
     NodeReplicas replicas() {
@@ -472,6 +480,10 @@ public final class Serving implements AutoCloseable {
     public void checks(Health health) {
         health.catchUpBy(timeout -> new CatchUp(store.replicas(), timer).within(timeout));
 
+        health.readyWhile(
+                "providers",
+                () -> router.unprovided()
+                        .filter(_ -> System.nanoTime() - startedNanos < ReplicaReadiness.REMOTE_PATIENCE.toNanos()));
         replicas.listen(new NodeReplicas.Listener() {
             @Override
             public void added(io.meridian.store.Replica replica, boolean isLate) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -150,9 +151,13 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
 
     @Override
     public synchronized Outcome give(Request request) {
+        Optional<String> only = request.optional("group");
+        List<Replica> replicas = replicas().stream()
+                .filter(replica -> only.map(replica.group()::equals).orElse(true))
+                .toList();
         if (request.isDryRun()) {
             return Outcome.done("this node would compare the replicas of "
-                    + String.join(", ", replicas().stream().map(Replica::group).toList()));
+                    + String.join(", ", replicas.stream().map(Replica::group).toList()));
         }
         String name = request.one("run");
         Run run = ordered.get(name);
@@ -163,24 +168,24 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
             if (ordered.size() == RUNS_KEPT) {
                 var _ = ordered.pollFirstEntry();
             }
-            run = begin();
+            run = begin(replicas);
             ordered.put(name, run);
         }
         return switch (run.end().state()) {
             case RUNNING ->
                 Outcome.underWay("%d of %d groups are compared"
-                                .formatted(run.found().size(), replicas().size()))
-                        .at(run.found().size(), replicas().size());
+                                .formatted(run.found().size(), replicas.size()))
+                        .at(run.found().size(), replicas.size());
             case FAILED -> Outcome.refused("it failed: " + run.end().exceptionNow());
             case CANCELLED -> Outcome.refused("the node stops");
             case SUCCESS -> outcome(run.found());
         };
     }
 
-    private Run begin() {
+    private Run begin(List<Replica> replicas) {
         List<Verification> found = new CopyOnWriteArrayList<>();
         Future<?> end = thread.submit(() -> {
-            for (Replica replica : replicas()) {
+            for (Replica replica : replicas) {
                 found.add(verify(replica));
             }
             return found;

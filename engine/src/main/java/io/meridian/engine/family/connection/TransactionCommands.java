@@ -12,6 +12,7 @@ import static io.meridian.engine.command.Flag.RUNS_IN_MULTI;
 import static io.meridian.engine.command.Flag.SKIP_SLOWLOG;
 import static io.meridian.engine.command.Flag.STALE;
 import static io.meridian.engine.command.Flag.UNORDERED;
+import static io.meridian.engine.command.Flag.WATCHES;
 import static io.meridian.engine.command.KeyFlag.RO;
 import static io.meridian.engine.command.KeySpec.keys;
 
@@ -32,7 +33,9 @@ public final class TransactionCommands {
     private static final Flag[] AT_ONCE = {
         NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI, UNORDERED
     };
-    private static final Flag[] WATCH = {NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI};
+    private static final Flag[] WATCH = {
+        NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI, WATCHES
+    };
     private static final Flag[] EXEC = {
         NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, RUNS_IN_MULTI, ENDS_TRANSACTION
     };

@@ -1,0 +1,475 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.keyspace.Effects;
+import io.meridian.engine.keyspace.Effects.Change;
+import io.meridian.engine.keyspace.Effects.Effect;
+import io.meridian.engine.keyspace.Effects.Name;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.proto.DatabaseView;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
+import io.meridian.proto.ReplicaView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Stands for a group's replica on a node that has none, by the news of a provider: a node that has one (ADR 0063).
+ *
+ * <p>It never serves, so reads go to the provider or to the leader. It is live while it has a provider, and then tells
+ * of messages and changes as a replica does, for the databases in the {@link Wishes}. Safe for any thread; what a
+ * replica tells on its applier's thread, this tells on one of the network's.
+ */
+final class RemoteReplica implements Replica, Providers.Reader {
+    /** A provider that is older than this is not waited for to show this node's writes. */
+    private static final long KEEPING_UP_MILLIS = 1_000;
+
+    private final String group;
+    private final Wishes wishes;
+    private final NewsRequest asker;
+    private final LongSupplier nanoClock;
+    private final Providers providers;
+
+    // Changed by one thread at a time: that of the provider's news.
+    private volatile Sight sight;
+    private volatile long toldIndex;
+    private volatile Map<Integer, DatabaseView> databases = Map.of();
+
+    // The highest index of a write that was acknowledged to a client of this node.
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Map<Name, Set<Watcher>> watchers = new ConcurrentHashMap<>();
+    private final Set<Hearer> hearers = ConcurrentHashMap.newKeySet();
+    // The wishes and the index that the provider was last asked for.
+    private volatile long askedWishes;
+    private volatile long askedIndex;
+
+    private volatile Consumer<List<Effect>> effects = _ -> {};
+    private volatile Runnable missed = () -> {};
+    private volatile Runnable leaderChanged = () -> {};
+
+    /**
+     * What is known of the provider's replica.
+     *
+     * @param provider empty while there is none; the rest is then what the last one has told
+     * @param index applied there when the view was made
+     */
+    record Sight(
+            String provider,
+            ReplicaView view,
+            long heardNanos,
+            long index,
+            long incarnation,
+            Map<Integer, Residence> residences) {}
+
+    /** The same action may wait twice: so these are no records. */
+    private static final class Waiter {
+        final long index;
+        final long endNanos;
+        final Consumer<Boolean> action;
+
+        Waiter(long index, long endNanos, Consumer<Boolean> action) {
+            this.index = index;
+            this.endNanos = endNanos;
+            this.action = action;
+        }
+    }
+
+    private static final class Watcher {
+        final Runnable action;
+
+        Watcher(Runnable action) {
+            this.action = action;
+        }
+    }
+
+    private static final class Hearer {
+        final long wishes;
+        final Runnable action;
+
+        Hearer(long wishes, Runnable action) {
+            this.wishes = wishes;
+            this.action = action;
+        }
+    }
+
+    /**
+     * Finds its first provider with the first {@link #tend}.
+     *
+     * @param asker names the group, this node and its process
+     * @param level the group's, until a provider tells
+     */
+    RemoteReplica(
+            NewsRequest asker,
+            int level,
+            Wishes wishes,
+            Peers peers,
+            Supplier<List<Providers.Candidate>> candidates,
+            LongSupplier nanoClock) {
+        this.group = asker.getGroup();
+        this.asker = asker;
+        this.wishes = wishes;
+        this.nanoClock = nanoClock;
+        this.sight = new Sight("", ReplicaView.newBuilder().setLevel(level).build(), 0, 0, 0, Map.of());
+        this.providers = new Providers(group, peers, candidates, this::request, this);
+    }
+
+    private NewsRequest request() {
+        NewsRequest request = wishes.request()
+                .mergeFrom(asker)
+                .setAwaitedIndex(
+                        waiters.stream().mapToLong(waiter -> waiter.index).min().orElse(0))
+                .build();
+        askedWishes = request.getWishes();
+        askedIndex = request.getAwaitedIndex();
+        return request;
+    }
+
+    /** Looks after the provider, and ends waits whose time is over; about once a second. */
+    void tend() {
+        providers.tend();
+        long now = nanoClock.getAsLong();
+        for (Waiter waiter : List.copyOf(waiters)) {
+            if (now - waiter.endNanos >= 0 && waiters.remove(waiter)) {
+                waiter.action.accept(false);
+            }
+        }
+    }
+
+    /** Forgets what was told, because the group was failed over: other entries get those indexes. */
+    void beginAnew() {
+        acknowledged.set(0);
+        providers.beginAnew();
+    }
+
+    void close() {
+        providers.close();
+    }
+
+    @Override
+    public void take(String node, News news) {
+        Sight before = sight;
+        List<Effect> told = news.getEffectsList().stream().map(NewsWire::effect).toList();
+        Map<Integer, Residence> residences =
+                news.hasResidences() ? NewsWire.residences(news.getResidences()) : before.residences();
+        if (before.incarnation() != 0 && before.incarnation() != news.getIncarnation()) {
+            acknowledged.set(0);
+        }
+        toldIndex = before.provider().isEmpty() ? news.getIndex() : Math.max(toldIndex, news.getIndex());
+        if (news.hasView()) {
+            // The users first: a client that waits for the index goes on by them.
+            List<Integer> changedUsers = learn(news.getView().getDatabasesMap());
+            sight = new Sight(
+                    node, news.getView(), nanoClock.getAsLong(), news.getIndex(), news.getIncarnation(), residences);
+            changedUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
+            viewed(before);
+            return;
+        }
+        if (news.hasResidences()) {
+            sight = new Sight(
+                    node, before.view(), before.heardNanos(), before.index(), before.incarnation(), residences);
+        }
+        if (!watchers.isEmpty()) {
+            told.forEach(this::wakeFor);
+        }
+        effects.accept(told);
+    }
+
+    /** Takes over what a view tells of databases; gives those whose users are others now. */
+    private List<Integer> learn(Map<Integer, DatabaseView> told) {
+        Map<Integer, DatabaseView> all = new HashMap<>();
+        List<Integer> changed = new ArrayList<>();
+        told.forEach((database, view) -> {
+            DatabaseView before = databases.getOrDefault(database, DatabaseView.getDefaultInstance());
+            all.put(
+                    database,
+                    view.hasUsers()
+                            ? view
+                            : view.toBuilder().setUsers(before.getUsers()).build());
+            if (view.hasUsers()) {
+                changed.add(database);
+            }
+        });
+        databases = all;
+        return changed;
+    }
+
+    private void viewed(Sight before) {
+        Sight now = sight;
+        if (before.provider().isEmpty()) {
+            // Nobody has told what happened since they began to watch.
+            List.copyOf(watchers.keySet()).forEach(this::wake);
+        }
+        if (before.provider().isEmpty()
+                || !before.view().getLeader().equals(now.view().getLeader())) {
+            leaderChanged.run();
+        }
+        hearers.forEach(this::answer);
+        boolean isAnyOver = false;
+        for (Waiter waiter : waiters) {
+            isAnyOver |= answer(waiter);
+        }
+        if (isAnyOver && !waiters.isEmpty()) {
+            providers.ask();
+        }
+    }
+
+    private boolean answer(Waiter waiter) {
+        boolean isOver = isLive() && waiter.index <= appliedIndex() && waiters.remove(waiter);
+        if (isOver) {
+            waiter.action.accept(true);
+        }
+        return isOver;
+    }
+
+    private void answer(Hearer hearer) {
+        if ((!isLive() || hasHeard(hearer.wishes)) && hearers.remove(hearer)) {
+            hearer.action.run();
+        }
+    }
+
+    private void wakeFor(Effect effect) {
+        if (effect instanceof Change change && change.extent() == Effects.Extent.KEY) {
+            wake(new Name(change.database(), change.number(), change.key()));
+        } else if (effect instanceof Change) {
+            watchers.keySet().stream()
+                    .filter(name -> name.database() == effect.database() && name.number() != AclUsers.NUMBER)
+                    .forEach(this::wake);
+        }
+    }
+
+    private void wake(Name name) {
+        watchers.getOrDefault(name, Set.of()).forEach(watcher -> watcher.action.run());
+    }
+
+    @Override
+    public void lost() {
+        Sight before = sight;
+        sight = new Sight(
+                "", before.view(), before.heardNanos(), before.index(), before.incarnation(), before.residences());
+        missed.run();
+        // Not those of users: they stay as they were last told, until the next provider or the leader tells others.
+        watchers.keySet().stream()
+                .filter(name -> name.number() != AclUsers.NUMBER)
+                .forEach(this::wake);
+        hearers.forEach(this::answer);
+    }
+
+    /** Whether the provider goes by this version of the wishes, or by a later one. */
+    boolean hasHeard(long version) {
+        Sight now = sight;
+        return !now.provider().isEmpty() && now.view().getWishes() >= version;
+    }
+
+    /** Runs the action once {@link #hasHeard} holds, or there is no provider; maybe from within here. */
+    void whenHeard(long version, Runnable action) {
+        Hearer hearer = new Hearer(version, action);
+        hearers.add(hearer);
+        answer(hearer);
+        tellWishes(version);
+    }
+
+    /** Sends the provider the wishes, unless it has been sent this version. */
+    void tellWishes(long version) {
+        if (askedWishes < version) {
+            providers.ask();
+        }
+    }
+
+    Sight sight() {
+        return sight;
+    }
+
+    /** What the provider has last told of a database whose main group this is. */
+    Optional<DatabaseView> viewOf(int database) {
+        return Optional.ofNullable(databases.get(database));
+    }
+
+    /** Whether a client here waits for a key of a database to change. */
+    boolean isWatched(int database) {
+        return watchers.keySet().stream()
+                .anyMatch(name -> name.database() == database && name.number() != AclUsers.NUMBER);
+    }
+
+    /** Notes that a client of this node was told of a write: its next connection may read here. */
+    void acknowledged(long index) {
+        if (index > acknowledged.get()) {
+            acknowledged.accumulateAndGet(index, Math::max);
+        }
+    }
+
+    /** The index for which a read at the provider waits a moment, so that it shows the writes of this node's clients. */
+    long awaitedIndex() {
+        return sight.view().getStalenessMillis() <= KEEPING_UP_MILLIS ? acknowledged.get() : 0;
+    }
+
+    @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return false;
+    }
+
+    @Override
+    public boolean isServing() {
+        return false;
+    }
+
+    @Override
+    public boolean isLive() {
+        return !sight.provider().isEmpty();
+    }
+
+    @Override
+    public Optional<String> hindrance() {
+        return isLive()
+                ? Optional.empty()
+                : Optional.of("has no replica of group " + group + ", and reaches no node with one that serves");
+    }
+
+    @Override
+    public Optional<String> leader() {
+        Sight now = sight;
+        return Optional.of(now.view().getLeader())
+                .filter(leader -> !leader.isEmpty() && !now.provider().isEmpty());
+    }
+
+    @Override
+    public long incarnation() {
+        return sight.incarnation();
+    }
+
+    @Override
+    public int groupLevel() {
+        return sight.view().getLevel();
+    }
+
+    @Override
+    public List<String> awaited(int level) {
+        return List.of();
+    }
+
+    @Override
+    public Map<Integer, Residence> residences() {
+        return sight.residences();
+    }
+
+    /** As of the last view, which {@link #whenApplied} hastens. Lower again where the next provider is behind. */
+    @Override
+    public long appliedIndex() {
+        return sight.index();
+    }
+
+    @Override
+    public boolean isOnDisk(long index) {
+        return false;
+    }
+
+    /** The index of the last news: while effects are told, that of their entry. */
+    @Override
+    public long visibleIndex() {
+        return toldIndex;
+    }
+
+    @Override
+    public long stalenessMillis() {
+        Sight now = sight;
+        return aged(now, now.view().getStalenessMillis());
+    }
+
+    @Override
+    public long leaderSilenceMillis() {
+        Sight now = sight;
+        return aged(now, now.view().getLeaderSilenceMillis());
+    }
+
+    private long aged(Sight seen, long millis) {
+        return seen.provider().isEmpty() || millis == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : millis + TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - seen.heardNanos());
+    }
+
+    @Override
+    public Reply read(int database, int number, Query query) {
+        return FailureKind.LOADING.failure(none());
+    }
+
+    @Override
+    public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
+        completion.failed(none());
+    }
+
+    @Override
+    public void submit(Bundle bundle, Bundle.Completion completion) {
+        completion.failed(Bundle.Outcome.NOT_APPLIED, none());
+    }
+
+    private String none() {
+        return "this node has no replica of group " + group;
+    }
+
+    @Override
+    public Runnable whenApplied(long index, long timeoutMillis, Consumer<Boolean> action) {
+        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), Long.MAX_VALUE / 2);
+        Waiter waiter = new Waiter(index, nanoClock.getAsLong() + nanos, action);
+        waiters.add(waiter);
+        long asked = askedIndex;
+        if (!answer(waiter) && (index < asked || asked <= appliedIndex())) {
+            providers.ask();
+        }
+        return () -> waiters.remove(waiter);
+    }
+
+    /** For one listener. It is told by the {@link Wishes}, not by the interest. */
+    @Override
+    public void onEffects(Consumer<List<Effect>> listener, Runnable whenMissed, Effects.Interest interest) {
+        effects = listener;
+        missed = whenMissed;
+    }
+
+    /** For one listener. */
+    @Override
+    public void onLeaderChange(Runnable listener) {
+        leaderChanged = listener;
+    }
+
+    @Override
+    public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
+        Name name = new Name(database, number, key);
+        Watcher watcher = new Watcher(action);
+        watchers.compute(name, (_, others) -> {
+            Set<Watcher> all = others == null ? ConcurrentHashMap.newKeySet() : others;
+            all.add(watcher);
+            return all;
+        });
+        if (number != AclUsers.NUMBER) {
+            long version = wishes.add(database, false, true);
+            if (isLive() && !hasHeard(version)) {
+                // The key may change before the provider knows that it is to tell.
+                whenHeard(version, () -> wake(name));
+            }
+        }
+        return () -> watchers.computeIfPresent(name, (_, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
+    }
+}

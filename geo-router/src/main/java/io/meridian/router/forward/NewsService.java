@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.forward;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.meridian.proto.News;
+import io.meridian.proto.NewsRequest;
+import io.meridian.proto.ReplicaNewsGrpc;
+import io.meridian.router.NewsStream;
+import io.meridian.router.Providing;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The provider's side of streams of news. */
+public final class NewsService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(NewsService.class);
+
+    /** With so many bytes waiting for a node, its stream is ended. Other nodes mostly wait for the same arrays. */
+    private static final long WAITING_BYTES_MAX = 32L << 20;
+
+    private final Supplier<Optional<Providing>> providing;
+    private final Executor viewers;
+
+    /**
+     * @param providing empty while the node starts
+     * @param viewers see {@link Providing#open}
+     */
+    public NewsService(Supplier<Optional<Providing>> providing, Executor viewers) {
+        this.providing = providing;
+        this.viewers = viewers;
+    }
+
+    @Override
+    public StreamObserver<NewsRequest> listen(StreamObserver<News> news) {
+        AnswerQueue<News> queue = new AnswerQueue<>((ServerCallStreamObserver<News>) news);
+        Optional<NewsStream<NewsRequest>> requests = providing.get().map(own -> own.open(new Out(queue), viewers));
+        if (requests.isEmpty()) {
+            queue.complete();
+        }
+        queue.takeRequest();
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(NewsRequest request) {
+                requests.ifPresent(open -> open.send(request));
+                queue.takeRequest();
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                queue.end();
+                requests.ifPresent(NewsStream::end);
+            }
+
+            @Override
+            public void onCompleted() {
+                requests.ifPresent(NewsStream::end);
+            }
+        };
+    }
+
+    private record Out(AnswerQueue<News> queue) implements NewsStream<News> {
+        @Override
+        public void send(News news) {
+            if (queue.waitingBytes() > WAITING_BYTES_MAX) {
+                LOG.warn("a node without a replica takes messages too slowly: its subscribers are disconnected");
+                end();
+            } else {
+                queue.add(news);
+            }
+        }
+
+        @Override
+        public void end() {
+            queue.complete();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * How much more than this node the other nodes of each group hold, where they have other groups than this one. A leader
+ * must leave room for that: else it would fill the memory of a node that only follows. Safe for any thread.
+ */
+final class OtherMemories {
+    // By node: its bytes in groups of which this node has no replica. Without those that have none.
+    private final Map<String, Long> unshared = new ConcurrentHashMap<>();
+    private volatile Map<String, Long> excess = Map.of();
+
+    /** One of this node's replicas: who else has one, and how many bytes its keys and values take. */
+    record Held(Membership members, long bytes) {}
+
+    static List<Held> heldBy(Collection<Replica> replicas) {
+        return replicas.stream()
+                .map(replica -> new Held(replica.membership(), replica.memoryBytes()))
+                .toList();
+    }
+
+    /** The bytes that a node with these replicas holds, and another node does not. */
+    static long unsharedWith(String other, Collection<Held> replicas) {
+        return replicas.stream()
+                .filter(replica -> !replica.members().includes(other))
+                .mapToLong(Held::bytes)
+                .sum();
+    }
+
+    /** Notes what a node has told; 0 also for one that asks this one no more. */
+    void hear(String node, long unsharedBytes) {
+        if (unsharedBytes > 0) {
+            unshared.put(node, unsharedBytes);
+        } else {
+            unshared.remove(node);
+        }
+    }
+
+    /** Whether {@link #look} has anything to do; never where all nodes have all groups. */
+    boolean isAny() {
+        return !unshared.isEmpty() || !excess.isEmpty();
+    }
+
+    /** Works the figures out anew; with each tick. */
+    void look(Collection<Held> own) {
+        Map<String, Long> found = new HashMap<>();
+        unshared.forEach((node, bytes) -> {
+            long more = bytes - unsharedWith(node, own);
+            own.stream()
+                    .filter(replica -> more > 0 && replica.members().includes(node))
+                    .forEach(replica -> found.merge(replica.members().group(), more, Math::max));
+        });
+        excess = found;
+    }
+
+    /** How many bytes more than this node the fullest node of a group holds; from 0. */
+    long excessOf(String group) {
+        return excess.getOrDefault(group, 0L);
+    }
+}

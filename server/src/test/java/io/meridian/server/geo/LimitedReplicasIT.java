@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.geo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.router.topology.Group;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.NodeId;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups have replicas on some nodes only, and the other nodes serve their clients all the same. */
+final class LimitedReplicasIT {
+    // A slow machine may take long for an election, and for a switch.
+    private static final String PATIENT = "timeouts: {request: 40s, session-patience: 5s}\nraft: {election: 500ms}";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aNodeWithoutAReplicaServesAllThatOneWithItDoes() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 2, 20, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Appender one = new Appender(cluster, "eu-1", "one");
+                Appender two = new Appender(cluster, "eu-2", "two");
+                Client home = cluster.client("us-1")) {
+            assertThat(operator.carryOut("us-1", "limit-replicas?region=eu&count=1&dry-run"))
+                    .containsPattern("us/0 +us +us-1,? ?us-2 +eu-.\\n");
+            operator.carryOut("us-1", "limit-replicas?region=eu&count=1&run=1");
+            String provider = group(cluster, "us/0").learners().getFirst().name();
+            String bare = provider.equals("eu-1") ? "eu-2" : "eu-1";
+            Await.until("the replica's files are gone", () -> isGone(cluster, bare));
+            awaitProvider(cluster, bare, provider);
+            one.awaitMore();
+            two.awaitMore();
+            var _ = one.end() + two.end();
+
+            readsAndTransactionsWork(cluster, bare, home);
+            listenersMissNothing(cluster, bare, home);
+            usersAreKnown(cluster, bare, home);
+            assertThat(operator.give(bare, "verify?run=1&dry-run").statusCode()).isEqualTo(424);
+            assertThat(operator.refusal(bare, "verify?run=1&group=us/0"))
+                    .contains("ask one of us-1, us-2, " + provider);
+            assertThat(operator.carryOut(bare, "doctor")).doesNotContain("replica-missing");
+
+            // It finds a provider after a restart too, and the region goes on reading without its home.
+            cluster.stop(bare);
+            cluster.startAgain(bare);
+            awaitProvider(cluster, bare, provider);
+            try (Client subscriber = cluster.client(bare)) {
+                subscriber.run("SUBSCRIBE news");
+                cluster.kill(provider);
+                Await.until("a subscriber learns of the gap by the end of its connection", () -> isCut(subscriber));
+            }
+            awaitProvider(cluster, bare, "us-.");
+            cluster.startAgain(provider);
+            awaitProvider(cluster, bare, provider);
+            cluster.kill("us-1", "us-2");
+            try (Client alone = cluster.client(bare)) {
+                assertThat(alone.run("GET k")).isEqualTo("mine");
+            }
+        }
+    }
+
+    private static void readsAndTransactionsWork(LocalCluster cluster, String bare, Client home) {
+        try (Client client = cluster.client(bare);
+                Client next = cluster.client(bare)) {
+            assertThat(client.pipeline(List.of("SET k 1", "GET k", "INCR k"))).containsExactly("OK", "1", "2");
+            assertThat(next.run("GET k")).as("another connection of the node").isEqualTo("2");
+            assertThat(client.run("WAIT 1 0")).isEqualTo("1");
+            home.run("SET k 3");
+            assertThat(client.pipeline(List.of("MERIDIAN SYNC " + home.run("MERIDIAN TOKEN"), "GET k")))
+                    .containsExactly("OK", "3");
+            assertThat(client.field("MERIDIAN LAST", "region")).isEqualTo("eu");
+
+            assertThat(client.run("WATCH k")).isEqualTo("OK");
+            home.run("SET k 4");
+            assertThat(client.pipeline(List.of("MULTI", "SET k lost", "EXEC"))).endsWith("(nil)");
+            assertThat(client.pipeline(List.of("WATCH k", "GET k", "MULTI", "SET k mine", "EXEC")))
+                    .containsExactly("OK", "4", "OK", "QUEUED", "[OK]");
+            assertThat(client.pipeline(List.of("MERIDIAN CONSISTENCY linearizable", "GET k")))
+                    .endsWith("mine");
+            assertThat(client.field("MERIDIAN LAST", "region")).isEqualTo("us");
+        }
+    }
+
+    private static void listenersMissNothing(LocalCluster cluster, String bare, Client home) throws Exception {
+        try (Client subscriber = cluster.client(bare);
+                Client tracker = cluster.client(bare);
+                Client waiter = cluster.client(bare);
+                Client reader = cluster.client(bare);
+                HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<InputStream> response = http.send(
+                    HttpRequest.newBuilder(URI.create(cluster.restUrl(bare) + "/subscribe/a/b"))
+                            .header("Authorization", "Bearer " + LocalCluster.token("us"))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofInputStream());
+            try (BufferedReader events =
+                    new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+                assertThat(events.readLine()).startsWith("data: subscribe,a/b");
+                home.run("PUBLISH a/b first");
+                assertThat(events.lines()
+                                .filter(line -> line.contains("message"))
+                                .findFirst())
+                        .hasValue("data: message,a/b,first");
+            }
+            assertThat(subscriber.run("SUBSCRIBE news __keyspace@0__:kept")).isEqualTo("[subscribe, news, 1]");
+            assertThat(next(subscriber)).isEqualTo("[subscribe, __keyspace@0__:kept, 2]");
+            assertThat(tracker.pipeline(List.of("CLIENT TRACKING ON", "GET kept")))
+                    .containsExactly("OK", "(nil)");
+            CompletableFuture<String> popped =
+                    CompletableFuture.supplyAsync(() -> waiter.run("BLPOP jobs 0"), Thread::startVirtualThread);
+            CompletableFuture<String> read = CompletableFuture.supplyAsync(
+                    () -> reader.run("XREAD BLOCK 0 STREAMS events 0"), Thread::startVirtualThread);
+            Await.until("both wait", () -> tracker.run("INFO clients").contains("blocked_clients:2"));
+
+            home.pipeline(List.of("PUBLISH news hello", "SET kept 1", "RPUSH jobs one", "XADD events 1-1 f v"));
+
+            assertThat(next(subscriber)).isEqualTo("[message, news, hello]");
+            assertThat(next(tracker)).isEqualTo("[invalidate, [kept]]");
+            assertThat(popped.get(1, TimeUnit.MINUTES)).isEqualTo("[jobs, one]");
+            assertThat(read.get(1, TimeUnit.MINUTES)).contains("1-1");
+        }
+    }
+
+    private static void usersAreKnown(LocalCluster cluster, String bare, Client home) {
+        try (Client client = cluster.client(bare)) {
+            assertThat(client.pipeline(List.of("ACL SETUSER ada on >secret allkeys +@all", "AUTH default/ada secret")))
+                    .containsExactly("OK", "OK");
+            home.run("ACL DELUSER ada");
+            Await.until("a client whose user is gone is disconnected", () -> isCut(client));
+        }
+    }
+
+    @Test
+    void aRegionGrowsMovesADatabaseAndGivesAllNodesTheirReplicasBack() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                        ClusterPlan.oneRegion(3).withGroups(2).with(PATIENT), folder);
+                Operator operator = new Operator(cluster);
+                Appender first = new Appender(cluster, "us-1", "first");
+                Appender second = new Appender(cluster, "us-2", "second")) {
+            operator.carryOut("us-1", "limit-replicas?region=us&count=3&run=1");
+            cluster.startNew(true, "us-4");
+            Await.until(
+                    "the new node is ready",
+                    () -> operator.read("us-4", "readyz").contains("[+]providers"));
+            assertThat(cluster.node("us-4").store().replicas()).isEmpty();
+            try (Appender fourth = new Appender(cluster, "us-4", "fourth")) {
+                operator.carryOut("us-1", "set-voters?group=us/0&voter=us-2&voter=us-3&voter=us-4&run=2");
+                Await.until("the voter that has gone has no replica", () -> isGone(cluster, "us-1"));
+                first.awaitMore();
+
+                // us-1 votes in the target, and gets a replica of the source for as long as the move takes.
+                operator.carryOut("us-4", "move-database?pause-ms=20000&name=default&to=us/1&run=3");
+                Await.until(
+                        "the old keys are gone",
+                        () -> cluster.replica("us-4", "us").memoryBytes() == 0);
+                Await.until("the replica for the move is gone", () -> isGone(cluster, "us-1"));
+                fourth.awaitMore();
+
+                // One of the group's first voters comes back with an empty directory.
+                operator.carryOut("us-1", "set-voters?group=us/0&voter=us-1&voter=us-2&voter=us-3&run=4");
+                operator.carryOut("us-1", "limit-replicas?region=us&count=all&run=5");
+                Await.until(
+                        "the new node reads from its own replica",
+                        () -> cluster.node("us-4").router().hasReplica("us/1"));
+                fourth.awaitMore();
+                List<String> lengths = List.of(first.end(), second.end(), fourth.end());
+                try (Client client = cluster.client("us-4")) {
+                    client.run("MERIDIAN CONSISTENCY linearizable");
+                    assertThat(client.pipeline(List.of("LLEN first", "LLEN second", "LLEN fourth")))
+                            .isEqualTo(lengths);
+                }
+            }
+            operator.carryOut("us-4", "verify?run=last");
+        }
+    }
+
+    /** Else the one node that has both groups would hold twice what it may. */
+    @Test
+    void aLeaderLeavesRoomForWhatItsFollowersHoldOfOtherGroups() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(3).withGroups(2).with(PATIENT).with("limits: {maxmemory: 8MiB}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster);
+                Client first = cluster.client("us-1");
+                Client second = Client.open("us-3", cluster.resp("us-3"), 3, "default", LocalCluster.token("in-1"))) {
+            operator.carryOut("us-1", "set-voters?group=us/0&voter=us-1&run=1");
+            operator.carryOut("us-1", "set-voters?group=us/1&voter=us-3&run=2");
+            operator.carryOut("us-1", "limit-replicas?region=us&count=2&run=3");
+            // By the counts of replicas, us-1 or us-3 may have been given both.
+            String both = plan.nodes().stream()
+                    .filter(node -> cluster.node("us-1")
+                                    .topology()
+                                    .groupsOn(new NodeId(node))
+                                    .size()
+                            == 2)
+                    .findFirst()
+                    .orElseThrow();
+            Client earlier = both.equals("us-1") ? first : second;
+            Client later = both.equals("us-1") ? second : first;
+            for (int i = 0; i < 50; i++) {
+                assertThat(earlier.run("SETRANGE key" + i + " 100000 x")).isEqualTo("100001");
+            }
+            for (int i = 0; i < 50; i++) {
+                var _ = later.run("SETRANGE key" + i + " 100000 x");
+            }
+
+            Await.until(
+                    "the leader that has 5 MB refuses more",
+                    () -> later.pipeline(List.of("DEL more", "SETRANGE more 1000000 x"))
+                            .getLast()
+                            .startsWith("-OOM"));
+            earlier.run("FLUSHALL");
+            Await.until(
+                    "the refusal ends with its cause",
+                    () -> later.run("SETRANGE more 1000000 x").equals("1000001"));
+        }
+    }
+
+    private static Group group(LocalCluster cluster, String id) {
+        return cluster.node("us-1").topology().group(GroupId.parse(id));
+    }
+
+    /** Whether a node has neither a replica of the first group, nor its files. */
+    private boolean isGone(LocalCluster cluster, String node) {
+        try (Stream<Path> files = Files.list(folder.resolve(node).resolve("store/groups"))) {
+            return !group(cluster, "us/0").isOn(new NodeId(node))
+                    && files.count() == cluster.node(node).store().replicas().size()
+                    && cluster.node(node).store().replica("us/0").isEmpty();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Waits until a node's reads are answered by one whose name matches. */
+    private static void awaitProvider(LocalCluster cluster, String node, String provider) {
+        Await.until(node + " uses the replica of " + provider, () -> {
+            if (cluster.node(node).router().unprovided().isPresent()) {
+                return false;
+            }
+            try (Client client = cluster.client(node)) {
+                client.run("GET k");
+                return client.field("MERIDIAN LAST", "node").matches(provider);
+            }
+        });
+    }
+
+    private static String next(Client client) {
+        return Client.text(client.connection().receive());
+    }
+
+    private static boolean isCut(Client client) {
+        try {
+            client.run("PING");
+            return false;
+        } catch (UncheckedIOException closed) {
+            return true;
+        }
+    }
+}
