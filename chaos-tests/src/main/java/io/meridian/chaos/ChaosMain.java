@@ -14,6 +14,7 @@ import io.meridian.chaos.fault.DatabaseMoves;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
 import io.meridian.chaos.fault.MemberChanges;
+import io.meridian.chaos.fault.ReplicaLimits;
 import io.meridian.chaos.history.HistoryFile;
 import io.meridian.chaos.runbook.Drill;
 import io.meridian.chaos.runbook.Drills;
@@ -84,7 +85,7 @@ public final class ChaosMain implements Callable<Integer> {
     @Option(names = "--voters", description = "Nodes of the home region. Default: ${DEFAULT-VALUE}.")
     private int voters = 3;
 
-    @Option(names = "--learners", description = "Nodes of the other region. Default: 2, with --moves 3.")
+    @Option(names = "--learners", description = "Nodes of the other region. Default: 2, with --moves or --replicas 3.")
     private @Nullable Integer learners;
 
     @Option(
@@ -107,6 +108,12 @@ public final class ChaosMain implements Callable<Integer> {
             description =
                     "An operator moves the database and prefixes of its keys all the while. Nodes are processes then.")
     private boolean movesKeys;
+
+    @Option(
+            names = "--replicas",
+            description =
+                    "An operator takes replicas from nodes and gives them back all the while. Nodes are processes then.")
+    private boolean limitsReplicas;
 
     @Option(
             names = "--lost-region",
@@ -163,7 +170,7 @@ public final class ChaosMain implements Callable<Integer> {
                 return tell(new LostRegionScenario(cluster, seed, System.out::println).run(underFaults, folder));
             }
         }
-        try (Versions versions = changesMembers || movesKeys ? Versions.NONE : versions(folder);
+        try (Versions versions = hasOperator() ? Versions.NONE : versions(folder);
                 Cluster cluster = cluster(folder, versions.distributions())) {
             Optional<Changes> changes = changes(cluster);
             ChaosScenario.Settings settings = new ChaosScenario.Settings(
@@ -174,12 +181,19 @@ public final class ChaosMain implements Callable<Integer> {
 
     /** Three nodes are the fewest of which another takes over when a mover dies. */
     private int learners() {
-        return Objects.requireNonNullElse(learners, movesKeys ? 3 : 2);
+        return Objects.requireNonNullElse(learners, movesKeys || limitsReplicas ? 3 : 2);
+    }
+
+    private boolean hasOperator() {
+        return changesMembers || movesKeys || limitsReplicas;
     }
 
     private Optional<Changes> changes(Cluster cluster) throws IOException {
-        if (!(cluster instanceof ProcessCluster processes) || !(changesMembers || movesKeys)) {
+        if (!(cluster instanceof ProcessCluster processes) || !hasOperator()) {
             return Optional.empty();
+        }
+        if (limitsReplicas) {
+            return Optional.of(new ReplicaLimits(processes, seed));
         }
         return Optional.of(movesKeys ? new DatabaseMoves(processes, seed) : new MemberChanges(processes, seed));
     }
@@ -242,11 +256,14 @@ public final class ChaosMain implements Callable<Integer> {
     private void checkOptions() {
         String wrong = "";
         if (where.containers && needsProcesses()) {
-            wrong = "--members, --moves, --lost-region and --devices need processes";
+            wrong = "--members, --moves, --replicas, --lost-region and --devices need processes";
         } else if ((changesMembers || losesRegions) && (voters < 2 || learners() < 2)) {
             wrong = "--members and --lost-region need two voters and two learners at least";
         } else if (movesKeys && (changesMembers || losesRegions || next != null || voters != 3)) {
             wrong = "--moves needs three voters, and takes none of --members, --lost-region and --upgrade-to";
+        } else if (limitsReplicas && (changesMembers || movesKeys || losesRegions || next != null || learners() < 2)) {
+            wrong =
+                    "--replicas needs two learners at least, and takes none of --members, --moves, --lost-region and --upgrade-to";
         } else if (losesRegions && (changesMembers || isOnDevices || isLateVoter || !only.isEmpty())) {
             wrong = "--lost-region has faults of its own, and takes no others";
         }
@@ -256,7 +273,7 @@ public final class ChaosMain implements Callable<Integer> {
     }
 
     private boolean needsProcesses() {
-        return changesMembers || movesKeys || losesRegions || isOnDevices;
+        return hasOperator() || losesRegions || isOnDevices;
     }
 
     private static int tell(Report report) {

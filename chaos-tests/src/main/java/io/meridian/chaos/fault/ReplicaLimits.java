@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.fault;
+
+import io.meridian.chaos.check.Verdict;
+import io.meridian.chaos.cluster.ClusterLayout;
+import io.meridian.chaos.cluster.ProcessCluster;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator who takes replicas from nodes and gives them back, and moves the database between the regions meanwhile:
+ * most clients in the far region are then served by a node that has no replica. In the end all nodes have all again.
+ */
+public final class ReplicaLimits implements Changes {
+    /** For so long things stay as an order has left them, so that faults meet them too. */
+    private static final long REST_SECONDS = 4;
+
+    private final ProcessCluster cluster;
+    private final ClusterLayout layout;
+    private final Random random;
+    private final CountDownLatch over = new CountDownLatch(1);
+    private volatile int orders;
+    private @Nullable Repair work;
+
+    /** Takes a cluster that has not been started. */
+    public ReplicaLimits(ProcessCluster cluster, long seed) {
+        this.cluster = cluster;
+        this.layout = cluster.layout();
+        this.random = new Random(seed);
+    }
+
+    @Override
+    public String name() {
+        return "replicas";
+    }
+
+    @Override
+    public Roles roles() {
+        return Roles.ofBothRegions(cluster);
+    }
+
+    @Override
+    public List<Fault> faults(List<Fault> usual) {
+        return FaultTable.besideChanges(usual);
+    }
+
+    @Override
+    public void start(Consumer<String> log) {
+        Operator operator = new Operator(cluster, log);
+        List<String> regions = List.copyOf(layout.regions().keySet());
+        work = Repair.begin("operator", () -> {
+            // The region that the database is not at home in comes first.
+            List<String> order = new ArrayList<>(regions.reversed());
+            do {
+                limit(operator, order.getFirst(), "1");
+                rest();
+                limit(operator, order.getFirst(), random.nextBoolean() ? "2" : "all");
+                limit(operator, order.getFirst(), "1");
+                // A move may be given up under faults: the database then stays where it is.
+                if (give(operator, "move-database?pause-ms=5000&name=default&to=" + order.getFirst())) {
+                    Collections.rotate(order, 1);
+                }
+            } while (over.getCount() > 0);
+            regions.forEach(region -> limit(operator, region, "all"));
+        });
+    }
+
+    private void limit(Operator operator, String region, String count) {
+        String order = "limit-replicas?region=" + region + "&count=" + count;
+        if (!give(operator, order)) {
+            throw new NotHealed(order + " has ended without success");
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // by one thread
+    private boolean give(Operator operator, String order) {
+        List<String> nodes = new ArrayList<>(layout.nodes());
+        Collections.shuffle(nodes, random);
+        orders++;
+        return operator.carryOut(order, nodes).isDone();
+    }
+
+    private void rest() {
+        try {
+            var _ = over.await(REST_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the operator was interrupted", e);
+        }
+    }
+
+    @Override
+    public Verdict finish() {
+        over.countDown();
+        try {
+            Optional.ofNullable(work).orElseThrow().await();
+            return new Verdict.Holds("each of " + orders + " orders has ended");
+        } catch (NotHealed broken) {
+            return new Verdict.Broken(broken.getMessage() + "; it was order " + orders);
+        }
+    }
+}
