@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** Asks an HTTP port of this machine whether all is well, or gives an order there. */
 public final class Http {
@@ -13,10 +14,26 @@ public final class Http {
 
     private static final int ORDER_TIMEOUT_MILLIS = 30_000;
 
+    private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
+    private static final long ORDER_MILLIS = 250;
+
     /** A node's answer to an order: 200 for one that is done, 202 while it is under way. */
     public record Answer(int status, String text) {}
 
     private Http() {}
+
+    /** Gives an order until it is done; throws IOException where it is refused, or takes minutes. */
+    public static void carryOut(int port, String order) throws IOException, InterruptedException {
+        long end = System.nanoTime() + ORDER_PATIENCE.toNanos();
+        Answer answer = give(port, order);
+        while (answer.status() == HttpURLConnection.HTTP_ACCEPTED && System.nanoTime() - end < 0) {
+            Thread.sleep(ORDER_MILLIS); // an order tells how far it is only when it is given again
+            answer = give(port, order);
+        }
+        if (answer.status() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(order + " is not done: " + answer.text().strip());
+        }
+    }
 
     /** Gives an order once, at the admin port of a node that asks for no secret. */
     public static Answer give(int port, String order) throws IOException {

@@ -11,7 +11,6 @@ import io.meridian.bench.load.Words;
 import io.meridian.bench.system.MeridianRegion;
 import io.meridian.bench.system.MeridianRegion.Node;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +40,6 @@ final class MoveTrials {
     private static final int KEYS_A_COMMAND = 1_000;
     private static final int WARMING_WRITES = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
-    private static final long ORDER_MILLIS = 250;
     private static final long LOOK_MILLIS = 25;
 
     private final MeridianRegion cluster;
@@ -195,16 +192,7 @@ final class MoveTrials {
     }
 
     private void carryOut(String order) throws IOException, InterruptedException {
-        int port = cluster.voters().getFirst().adminPort();
-        long end = System.nanoTime() + ORDER_PATIENCE.toNanos();
-        Http.Answer answer = Http.give(port, order);
-        while (answer.status() == HttpURLConnection.HTTP_ACCEPTED && System.nanoTime() - end < 0) {
-            Thread.sleep(ORDER_MILLIS); // an order tells how far it is only when it is given again
-            answer = Http.give(port, order);
-        }
-        if (answer.status() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(order + " is not done: " + answer.text().strip());
-        }
+        Http.carryOut(cluster.voters().getFirst().adminPort(), order);
     }
 
     private long size() throws IOException {

@@ -36,11 +36,6 @@ record Costs(double leader, double follower, double learner, double feeding) {
         return String.format(Locale.ROOT, "%.2f,%.2f,%.2f,%.2f", leader, follower, learner, feeding);
     }
 
-    /** The same if only a group's voters had replicas. */
-    Costs withoutLearners() {
-        return new Costs(leader, follower, 0, 0);
-    }
-
     /** What a write takes on the node that has most to do, where these groups are written to evenly. */
     double ofBusiest(Topology topology, List<Group> written) {
         return topology.nodes().stream()
@@ -55,6 +50,9 @@ record Costs(double leader, double follower, double learner, double feeding) {
     private double of(NodeId node, Group group, Topology topology) {
         if (node.equals(leaderOf(group, topology))) {
             return leader + feeding * group.learners().size();
+        }
+        if (!group.isOn(node)) {
+            return 0;
         }
         return group.isVoter(node) ? follower : learner;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.groups;
 
+import io.meridian.bench.client.Http;
 import io.meridian.bench.client.Target;
 import io.meridian.bench.load.RespLoad;
 import io.meridian.bench.load.Result;
@@ -69,17 +70,17 @@ record GroupTrials(MeridianRegion region, Topology topology, RespLoad.Shape shap
         }
     }
 
-    /** Stops the nodes that only learn the first group. */
-    void stopLearners() throws InterruptedException {
-        for (NodeId learner : topology.groups().getFirst().learners()) {
-            region.stop(process(learner));
-        }
+    /** Leaves each group only its voters' replicas. */
+    void limitReplicas() throws IOException, InterruptedException {
+        Http.carryOut(
+                process(topology.nodes().getFirst().id()).adminPort(),
+                "limit-replicas?region=" + MeridianRegion.HOME + "&count=" + Simulation.REPLICAS + "&run=1");
     }
 
     /**
      * The costs of the roles, from writes to the first group alone: only then has each node one role.
      *
-     * @param withoutLearners the same after {@link #stopLearners}
+     * @param withoutLearners the same after {@link #limitReplicas}
      */
     Costs costs(Tally withLearners, Tally withoutLearners) {
         Group group = topology.groups().getFirst();

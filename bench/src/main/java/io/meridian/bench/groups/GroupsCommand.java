@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a region with four groups, and writes to one, two and four of them in turns. Prints the writes a"
-                    + " second and the processor time for a write, by node and by role. Takes about three minutes.",
+            "Starts a region with four groups, and writes to one, two and four of them in turns: first with a replica of each on"
+                    + " all nodes, then on three. Prints the writes a second and the processor time for a write, by node and"
+                    + " by role. Takes about four minutes.",
             "The status is 0, or 75 when other processes disturbed."
         })
 public final class GroupsCommand implements Callable<Integer> {
@@ -61,8 +63,8 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Option(
             names = "--nodes",
-            description = "From 4; with more, what a learner costs the leader shows better. Default: 4.")
-    private int nodes = 4;
+            description = "From 4; with more, what a learner costs the leader shows better. Default: 6.")
+    private int nodes = 6;
 
     @Option(names = "--pipeline", description = "How many writes a connection sends at once. Default: 16.")
     private int pipeline = 16;
@@ -125,7 +127,7 @@ public final class GroupsCommand implements Callable<Integer> {
         }
     }
 
-    private Costs measure() throws IOException, InterruptedException {
+    private Costs measure() throws IOException, InterruptedException, RefusedException {
         Path root = Path.of(System.getProperty("meridian.root", "")).toAbsolutePath();
         Path launcher = root.resolve("server/target/meridian/bin/meridian");
         Path folder = root.resolve("bench/target/groups");
@@ -149,27 +151,36 @@ public final class GroupsCommand implements Callable<Integer> {
         return costs;
     }
 
-    private Costs measure(GroupTrials trials) throws IOException, InterruptedException {
+    private Costs measure(GroupTrials trials) throws IOException, InterruptedException, RefusedException {
         var _ = trials.write(GROUPS.getLast(), Duration.ofSeconds(warmUpSeconds));
         Reading before = Machine.read(List.of());
+        NavigableMap<Integer, Tally> everywhere = turns(trials);
+        trials.limitReplicas();
+        NavigableMap<Integer, Tally> limited = turns(trials);
+        isDisturbed = !measuring.quiet().accepts(before.until(Machine.read(List.of())));
+        Costs costs = trials.costs(
+                everywhere.firstEntry().getValue(), limited.firstEntry().getValue());
+        print("%nEach node has a replica of each group:");
+        report(everywhere, costs, trials.topology());
+        print("%nAfter 'admin limit-replicas %s %d':", MeridianRegion.HOME, Simulation.REPLICAS);
+        report(limited, costs, Simulation.limited(trials.topology(), OptionalInt.of(Simulation.REPLICAS)));
+        report(costs);
+        return costs;
+    }
+
+    private NavigableMap<Integer, Tally> turns(GroupTrials trials) throws IOException, InterruptedException {
         NavigableMap<Integer, Tally> tallies = new TreeMap<>();
         for (int round = 0; round < rounds; round++) {
-            // One group last: it is compared with what follows.
             for (int groups : GROUPS.reversed()) {
                 tallies.merge(groups, trials.write(groups, Duration.ofSeconds(seconds)), Tally::plus);
             }
         }
-        trials.stopLearners();
-        Tally withoutLearners = trials.write(1, Duration.ofSeconds(seconds).multipliedBy(rounds));
-        isDisturbed = !measuring.quiet().accepts(before.until(Machine.read(List.of())));
-        Costs costs = trials.costs(tallies.firstEntry().getValue(), withoutLearners);
-        report(tallies, costs, trials.topology());
-        return costs;
+        return tallies;
     }
 
     private void report(NavigableMap<Integer, Tally> tallies, Costs costs, Topology topology) {
         Tally one = tallies.firstEntry().getValue();
-        print("%nGROUPS   WRITES/S   RATIO   ALL NODES   BUSIEST NODE   BY THE ROLES   RATIO ON OWN MACHINES");
+        print("GROUPS   WRITES/S   RATIO   ALL NODES   BUSIEST NODE   BY THE ROLES   RATIO ON OWN MACHINES");
         tallies.forEach((groups, tally) -> print(
                 "%6d  %,9.0f  %6.2f  %7.2f us  %10.2f us  %10.2f us  %22.2f",
                 groups,
@@ -179,8 +190,11 @@ public final class GroupsCommand implements Callable<Integer> {
                 tally.costOnBusiest(),
                 costs.ofBusiest(topology, topology.groups().subList(0, groups)),
                 one.costOnBusiest() / tally.costOnBusiest()));
+    }
+
+    private void report(Costs costs) {
         print(
-                "Times are processor time for a write. 'By the roles' is what the costs below make of the busiest node's.");
+                "%nTimes are processor time for a write. 'By the roles' is what the costs below make of the busiest node's.");
         print("The last ratio is not measured: it follows from the busiest node's time, if no node shared its cores.");
         print("%nROLE, WITH ONE GROUP           A WRITE   RATIO");
         role("leader with two followers", costs.leader(), costs);
@@ -201,14 +215,16 @@ public final class GroupsCommand implements Callable<Integer> {
         List<Simulation.Size> sparse = Simulation.grow(costs, nodesMax, 3);
         Simulation.Size base = sparse.getFirst();
         print("%nSimulated: writes a second for each core that a node has. Ratios are to three nodes with one group.");
+        print("Each group is on %d nodes, and clients write at its leader.", Simulation.REPLICAS);
         print("%nA group for every three nodes:%n%s", Simulation.HEADING);
         sparse.forEach(size -> print("%s", size.line(base)));
         print("%nA group for each node, as far as a region may have so many:%n%s", Simulation.HEADING);
         Simulation.grow(costs, nodesMax, 1).forEach(size -> print("%s", size.line(base)));
         print(
-                "%nEach node applies every write, and is sent it by the leader. So the ratio levels off: at about %.2f.",
+                "%nThe last column is without 'admin limit-replicas'. Each node then applies every write, and is sent it by");
+        print(
+                "the leader, so that ratio levels off: at about %.2f.",
                 costs.leader() / (costs.learner() + costs.feeding()));
-        print("The last column is what groups without learners would take. Meridian has no such groups.");
     }
 
     // The annotation that it asks for is of a library that this module does not have.

@@ -17,18 +17,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
  * Grows a region from three nodes, by the edits that an operator's orders make, and tells at each size how many writes
  * it takes until its busiest node has used up one core.
  *
- * <p>Only processor time counts, and a write costs the same at every size. Disks, network, memory and the heartbeats of
- * groups can only lower the figures.
+ * <p>Only processor time counts, and a write costs the same at every size. Disks, network, memory, the heartbeats of
+ * groups, and clients that write through another node than the leader can only lower the figures.
  */
 final class Simulation {
     static final int NODES_MIN = 3;
-    static final String HEADING = "NODES  GROUPS  MOST VOTES  MOST LEADS   WRITES/S   RATIO   RATIO WITHOUT LEARNERS";
+    static final String HEADING = "NODES  GROUPS  MOST VOTES  MOST LEADS   WRITES/S   RATIO   WITH ALL REPLICAS";
+
+    /** How many nodes have a replica of each group where that is limited: its voters. */
+    static final int REPLICAS = 3;
 
     private static final RegionId HOME = new RegionId(MeridianRegion.HOME);
 
@@ -38,21 +42,22 @@ final class Simulation {
      * A region of one size.
      *
      * @param votesMax of any node, and so leadsMax
-     * @param perSecondWithoutLearners if only a group's voters had replicas, which is not so
+     * @param perSecond with {@link #REPLICAS} of each group
+     * @param perSecondWithAll where each node has a replica of each group
      */
-    record Size(int nodes, int groups, int votesMax, int leadsMax, double perSecond, double perSecondWithoutLearners) {
+    record Size(int nodes, int groups, int votesMax, int leadsMax, double perSecond, double perSecondWithAll) {
         /** @param base what the ratios are to */
         String line(Size base) {
             return String.format(
                     Locale.ROOT,
-                    "%5d  %6d  %10d  %10d  %,9.0f  %6.2f  %23.2f",
+                    "%5d  %6d  %10d  %10d  %,9.0f  %6.2f  %18.2f",
                     nodes,
                     groups,
                     votesMax,
                     leadsMax,
                     perSecond,
                     perSecond / base.perSecond,
-                    perSecondWithoutLearners / base.perSecond);
+                    perSecondWithAll / base.perSecond);
         }
     }
 
@@ -69,7 +74,7 @@ final class Simulation {
 
     /** The region with three nodes, with twice as many each time, and with all. */
     static List<Size> grow(Costs costs, int nodes, int nodesPerGroup) throws RefusedException {
-        Topology topology = seeded(NODES_MIN, NODES_MIN / nodesPerGroup);
+        Topology topology = limited(seeded(NODES_MIN, NODES_MIN / nodesPerGroup), OptionalInt.of(REPLICAS));
         List<Size> sizes = new ArrayList<>(List.of(sizeOf(topology, costs)));
         while (topology.nodes().size() < nodes) {
             int doubled = 2 * topology.nodes().size();
@@ -79,6 +84,13 @@ final class Simulation {
             sizes.add(sizeOf(topology, costs));
         }
         return sizes;
+    }
+
+    /** The topology after {@code admin limit-replicas}. */
+    static Topology limited(Topology before, OptionalInt replicas) throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(before);
+        edit.limitReplicas(HOME, replicas);
+        return TopologyEdit.completed(edit.ordered("limit", "", _ -> true));
     }
 
     private static Topology grown(Topology before, int nodes, int groups) throws RefusedException {
@@ -97,7 +109,8 @@ final class Simulation {
         return now;
     }
 
-    private static Size sizeOf(Topology topology, Costs costs) {
+    private static Size sizeOf(Topology topology, Costs costs) throws RefusedException {
+        Topology whole = limited(topology, OptionalInt.empty());
         Votes votes = new Votes(topology);
         List<NodeId> nodes = topology.nodes().stream().map(NodeAddress::id).toList();
         List<NodeId> leaders = topology.groups().stream()
@@ -112,6 +125,6 @@ final class Simulation {
                         .max()
                         .orElseThrow(),
                 1e6 / costs.ofBusiest(topology, topology.groups()),
-                1e6 / costs.withoutLearners().ofBusiest(topology, topology.groups()));
+                1e6 / costs.ofBusiest(whole, whole.groups()));
     }
 }

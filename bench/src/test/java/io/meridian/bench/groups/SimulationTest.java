@@ -11,7 +11,7 @@ final class SimulationTest {
     private static final Costs COSTS = Costs.parse("10,4,3,0.5");
 
     @Test
-    void learnersPutACeilingOnWhatAHundredNodesTake() throws Exception {
+    void aHundredNodesTakeMoreWritesOnlyWhereReplicasAreLimited() throws Exception {
         List<Simulation.Size> sizes = Simulation.grow(COSTS, 100, 3);
         Simulation.Size last = sizes.getLast();
 
@@ -19,8 +19,8 @@ final class SimulationTest {
         assertThat(sizes.getFirst().perSecond()).isEqualTo(100_000);
         assertThat(List.of(last.groups(), last.votesMax(), last.leadsMax())).containsExactly(33, 1, 1);
         // The busiest node leads one group, feeds its 97 learners, and learns the 32 others.
-        assertThat(last.perSecond()).isCloseTo(33e6 / (10 + 97 * 0.5 + 32 * 3), within(1.0));
-        assertThat(last.perSecondWithoutLearners()).isCloseTo(33 * 100_000, within(1.0));
+        assertThat(last.perSecondWithAll()).isCloseTo(33e6 / (10 + 97 * 0.5 + 32 * 3), within(1.0));
+        assertThat(last.perSecond()).isCloseTo(33 * 100_000, within(1.0));
     }
 
     @Test
