@@ -28,7 +28,11 @@ record Nodes(Cluster cluster, List<String> members) {
     /** Waits until all nodes are ready for work. */
     Verdict awaitReady() {
         long begin = System.nanoTime();
-        return Await.until(READY_PATIENCE, this::isReady)
+        var _ = Await.until(READY_PATIENCE, () -> !cluster.unexpectedEnds().isEmpty() || isReady());
+        if (!cluster.unexpectedEnds().isEmpty()) {
+            return new Verdict.Broken("a node has ended before all were ready");
+        }
+        return System.nanoTime() - begin < READY_PATIENCE.toNanos()
                 ? new Verdict.Holds("all nodes ready after %d ms".formatted((System.nanoTime() - begin) / 1_000_000))
                 : new Verdict.Broken("not all nodes were ready within " + READY_PATIENCE);
     }

@@ -84,7 +84,7 @@ final class AppliedElsewhere implements Waits.Wait {
                 continue;
             }
             if (learner.id().name().equals(router.self())) {
-                here = new AppliedWait(lane, route.replica(), floor, timeout, () -> lookHere(learner, wanted));
+                here = new AppliedWait(lane, route, floor, timeout, () -> lookHere(learner, wanted));
             } else {
                 ask(learner, wanted);
             }

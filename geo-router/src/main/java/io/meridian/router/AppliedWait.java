@@ -6,7 +6,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lane's wait until this node's replica of a group has applied an index.
+ * A lane's wait until this node's replica of a group has applied an index. Where the node gets another replica
+ * meanwhile, or goes by a provider, the wait goes on with that one.
  *
  * <p>For the lane's thread only; others ask the replica itself. It calls one of its actions, once, or none after {@link
  * #cancel}. Then neither the replica nor the loop's timer keeps anything of it: many waits a second must leave nothing
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class AppliedWait implements Waits.Wait {
     private final Lane lane;
     private final long timeoutMillis;
-    private final Runnable forget;
+    private final GroupRoute route;
+    private final long index;
+    private final Runnable applied;
+    private Runnable forget = () -> {};
     private @Nullable Future<?> expiry;
     private boolean isOver;
 
@@ -23,14 +27,27 @@ final class AppliedWait implements Waits.Wait {
      * @param timeoutMillis after so long the wait is over; only the action of {@link #orElse} is told
      * @param applied never called from within here
      */
-    AppliedWait(Lane lane, Replica replica, long index, long timeoutMillis, Runnable applied) {
+    AppliedWait(Lane lane, GroupRoute route, long index, long timeoutMillis, Runnable applied) {
         this.lane = lane;
+        this.route = route;
+        this.index = index;
         this.timeoutMillis = timeoutMillis;
-        this.forget = replica.whenApplied(index, timeoutMillis, isApplied -> {
-            if (isApplied) {
-                lane.run(() -> end(applied));
-            }
-        });
+        this.applied = applied;
+        begin();
+    }
+
+    private void begin() {
+        Replica replica = route.replica();
+        forget = replica.whenApplied(
+                index,
+                timeoutMillis,
+                isApplied -> lane.run(() -> {
+                    if (isApplied) {
+                        end(applied);
+                    } else if (!isOver && !replica.equals(route.replica())) {
+                        begin();
+                    }
+                }));
     }
 
     /** Calls the action instead when the time is over, by the loop's timer: the replica's false would come later. */

@@ -29,8 +29,11 @@ final class AwaitedRead {
     /** How often a read looks whether this node's replica has become young enough for it, before it goes home. */
     private static final long LOOK_MILLIS = 10;
 
-    /** After so long without an answer of the provider, the leader is asked as well. */
-    private static final long PROVIDER_MILLIS = 500;
+    /** How often a read that another node has not answered looks whether the provider is another one, or silent. */
+    private static final long PROVIDER_MILLIS = 250;
+
+    /** A provider sends a view each second, also while it runs a long query. */
+    private static final long SILENT_MILLIS = 1_500;
 
     private final Reads reads;
     private final Router router;
@@ -46,7 +49,7 @@ final class AwaitedRead {
     private volatile @Nullable Answer answer;
     private boolean isLong;
     // Where this node has no replica, the provider and the leader are asked in turns.
-    private boolean isLeadersTurn;
+    private boolean isAtProvider;
     private @Nullable Future<?> expiry;
     private @Nullable Future<?> patience;
     private @Nullable Future<?> settled;
@@ -105,7 +108,7 @@ final class AwaitedRead {
         answer = null;
         isUnsettled = false;
         isLong = false;
-        isLeadersTurn = false;
+        isAtProvider = false;
         expiry = lane.schedulable(this::expire, router.requestTimeoutMillis());
         if (reads.canReadHere(route, wanted.level())) {
             readHere();
@@ -122,8 +125,7 @@ final class AwaitedRead {
         stopWaiting();
         if (!Reads.isTooOld(route, wanted.level(), 0)) {
             // At least as long as the read has left, which has a timer of its own.
-            wait = new AppliedWait(
-                    lane, route.replica(), reads.floor(route), router.requestTimeoutMillis(), this::arrived);
+            wait = new AppliedWait(lane, route, reads.floor(route), router.requestTimeoutMillis(), this::arrived);
         } else {
             // No event tells that a replica has become fresher, so the read looks again.
             boolean isPatient = patience != null && !patience.isDone();
@@ -226,10 +228,31 @@ final class AwaitedRead {
             readHere();
             return;
         }
-        isLeadersTurn = !isLeadersTurn && route.remote().filter(this::ask).isPresent();
-        if (!isLeadersTurn) {
+        isAtProvider = !isAtProvider && route.remote().filter(this::ask).isPresent();
+        route.remote()
+                .filter(_ -> !wanted.level().isLinearizable())
+                .ifPresent(remote -> keepAnEyeOn(remote, remote.sight().provider()));
+        if (!isAtProvider) {
             askLeader();
         }
+    }
+
+    /** Has the read go on where the provider is no longer this one, or has been asked and is silent. */
+    private void keepAnEyeOn(RemoteReplica remote, String provider) {
+        if (answer != null) {
+            return;
+        }
+        patience = lane.schedulable(
+                () -> {
+                    RemoteReplica.Sight now = remote.sight();
+                    boolean isSilent = (router.nanos() - now.heardNanos()) / 1_000_000 > SILENT_MILLIS;
+                    if (!now.provider().equals(provider) || (isAtProvider && isSilent)) {
+                        goHome();
+                    } else {
+                        keepAnEyeOn(remote, provider);
+                    }
+                },
+                PROVIDER_MILLIS);
     }
 
     /** Sends the read to the provider; false where that may not answer it. */
@@ -238,9 +261,8 @@ final class AwaitedRead {
         if (!reads.mayAsk(sight, wanted.level())) {
             return false;
         }
-        Provided landing = new Provided(sight.provider());
+        ProvidersAnswer landing = new ProvidersAnswer(sight.provider());
         leader.stayWith(landing);
-        patience = lane.schedulable(this::goHome, PROVIDER_MILLIS);
         long floor = wanted.level().isEventual() ? 0 : reads.floors().ofAll(route);
         Peers.ForwardedRead read = new Peers.ForwardedRead(
                 route.name(),
@@ -250,7 +272,10 @@ final class AwaitedRead {
                 floor,
                 reads.floors().incarnation(route),
                 wanted.args(),
-                new Peers.Awaited(Math.max(floor, remote.awaitedIndex()), router.patienceMillis()));
+                new Peers.Terms(
+                        Math.max(floor, remote.awaitedIndex()),
+                        router.patienceMillis(),
+                        wanted.level().isEventual()));
         router.peers().read(sight.provider(), read, landing);
         return true;
     }
@@ -307,10 +332,10 @@ final class AwaitedRead {
     }
 
     /** The answer of the provider. Its failure says nothing about who leads. */
-    private final class Provided extends Landing {
+    private final class ProvidersAnswer extends Landing {
         private final long askedNanos = router.nanos();
 
-        Provided(String node) {
+        ProvidersAnswer(String node) {
             super(node);
         }
 

@@ -156,7 +156,7 @@ abstract class Blocked implements Waits.Wait {
 
     private boolean isLeaderless() {
         Replica replica = session.home().replica();
-        return replica.isServing() && replica.leaderSilenceMillis() > LEADERLESS_MILLIS;
+        return (replica.isServing() || replica.isLive()) && replica.leaderSilenceMillis() > LEADERLESS_MILLIS;
     }
 
     /** Tries once, and waits for nothing: the client will send nothing more, and may be gone. */

@@ -231,9 +231,9 @@ final class DatabaseUsers {
         }
     }
 
-    /** Whether a provider is still being looked for. The users stay as they were, as with a replica that is behind. */
+    /** Whether a provider has yet to tell. The users stay as they were meanwhile, and the leader is asked. */
     private static boolean isAwaited(Replica from) {
-        return from instanceof RemoteReplica && !from.isLive();
+        return from instanceof RemoteReplica;
     }
 
     /** Takes over the users that a replica shows; false where it shows none. */

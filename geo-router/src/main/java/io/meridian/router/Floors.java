@@ -17,9 +17,8 @@ final class Floors {
     private long[] indexes;
     // The incarnation of each index. 0 where it was not known: such an index counts for any incarnation.
     private long[] incarnations;
-    // The tenure of this node's replica that has shown the index, or 0: that one shows at least as much from now on,
-    // also
-    // in the middle of that entry.
+    // The tenure of the replica here that has shown the index, or 0. That one shows at least as much from now on,
+    // also in the middle of that entry.
     private int[] shownBy;
     // The token as text, valid until a floor changes.
     private String text = "";

@@ -11,7 +11,10 @@ import io.meridian.router.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for any thread. */
+/**
+ * A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for
+ * any thread.
+ */
 final class GroupRoute {
     private final int ordinal;
     private volatile Replica replica;
@@ -104,6 +107,11 @@ final class GroupRoute {
     /** Whether this is the route of a group, and not of an earlier one of that name. */
     boolean isOf(Group other) {
         return group.lineage().getSince() == other.lineage().getSince();
+    }
+
+    /** The number of the group's epoch, by this node's topology. */
+    long epoch() {
+        return group.lineage().getEpoch().getNumber();
     }
 
     /** Whether a node is to have a replica of the group. */

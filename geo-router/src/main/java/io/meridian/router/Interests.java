@@ -20,7 +20,8 @@ final class Interests implements Effects.Interest {
     private final ConcurrentMap<Integer, Integer> any = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, Integer> all = new ConcurrentHashMap<>();
     private final ConcurrentMap<Name, Integer> keys = new ConcurrentHashMap<>();
-    // How many other nodes want to hear all of a database. Apart, or two nodes would keep each other's wishes alive.
+    // How many other nodes want to hear all of a database. Not counted with the clients: else this node would
+    // ask its own providers for the same, and two nodes could keep asking each other for ever.
     private final ConcurrentMap<Integer, Integer> provided = new ConcurrentHashMap<>();
 
     /** @param bytesMax what all of it may take on the heap */
@@ -84,7 +85,7 @@ final class Interests implements Effects.Interest {
         oneLess(keys, key);
     }
 
-    /** Counts one more node that wants to hear of all changes in a database, see {@link Providing}. */
+    /** Counts one more node that wants to hear of all changes in a database, see {@link NewsSender}. */
     void addProvided(int database) {
         one(provided, database);
         count.incrementAndGet();

@@ -6,7 +6,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
-import io.meridian.engine.command.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -52,7 +51,17 @@ final class Locals {
         // A transaction is timed where its commands are known.
         boolean isTimed = !isTransaction && lane.timing().isDue(command.spec());
         long begun = isTimed ? System.nanoTime() : 0;
-        Response response = onceHeard(exchange.with(session));
+        int listened = listened();
+        Response response = exchange.with(session);
+        if (response instanceof Reply reply) {
+            response = onceHeard(reply, listened);
+        } else if (isTransaction && response instanceof Response.Later later) {
+            // Its local commands run when the group has answered, on this thread.
+            response = new Response.Later(later.reply()
+                    .thenCompose(all -> onceHeard(all, listened) instanceof Response.Later heard
+                            ? heard.reply()
+                            : CompletableFuture.completedFuture(all)));
+        }
         row.transaction(transactions);
         switch (response) {
             case Reply reply -> {
@@ -67,19 +76,25 @@ final class Locals {
         return true;
     }
 
+    private int listened() {
+        return session.subscriptions().begun() + session.tracking().begun();
+    }
+
     /**
-     * Holds back the reply to a client that listens until the providers know what it listens for: it must miss nothing
-     * that happens after its SUBSCRIBE or CLIENT TRACKING was answered.
+     * Holds back the reply of a command that has begun to listen until the providers know for what: its client must
+     * miss nothing that happens after the reply. No other reply may be held: it may show the buffer that the command is
+     * in.
+     *
+     * @param listened what {@link #listened} gave before the command
      */
-    private Response onceHeard(Response response) {
-        boolean listens = row.isSubscribed() || session.tracking().options().mode() != Session.Tracking.Mode.OFF;
-        if (!listens || !(response instanceof Reply reply) || !session.login().isAuthenticated()) {
-            return response;
+    private Response onceHeard(Reply reply, int listened) {
+        if (listened() == listened || !session.login().isAuthenticated()) {
+            return reply;
         }
         CompletableFuture<Void> heard = router.remotes()
                 .whenHeard(session.databaseId(), session.routing().newest().routes());
         if (heard.isDone()) {
-            return response;
+            return reply;
         }
         order.holdBack();
         return new Response.Later(heard.thenApplyAsync(

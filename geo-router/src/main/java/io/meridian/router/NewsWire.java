@@ -20,7 +20,9 @@ import io.meridian.proto.Used;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Converts between the engine's values and a provider's news; throws CorruptBytesException for what it does not know. */
+/**
+ * Converts between the engine's values and a provider's news; throws CorruptBytesException for what it does not know.
+ */
 final class NewsWire {
     private NewsWire() {}
 

@@ -56,7 +56,7 @@ public interface Peers {
     Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion);
 
     /**
-     * Opens a stream of news from a node that has a replica, see {@link Providing}.
+     * Opens a stream of news from a node that has a replica, see {@link NewsSender}.
      *
      * @param news is told them and their end, one call at a time, and never from within a call of this node's
      * @return takes the requests
@@ -88,17 +88,22 @@ public interface Peers {
             long floor,
             long incarnation,
             Args args,
-            Awaited awaited) {
+            Terms terms) {
         /** One that waits for nothing first. */
         public ForwardedRead(
                 String group, int database, int number, boolean linearizable, long floor, long incarnation, Args args) {
-            this(group, database, number, linearizable, floor, incarnation, args, Awaited.NOTHING);
+            this(group, database, number, linearizable, floor, incarnation, args, Terms.NONE);
         }
     }
 
-    /** An index for which a read waits at the other node, for so long at most; it then goes on in any case. */
-    record Awaited(long index, long patienceMillis) {
-        static final Awaited NOTHING = new Awaited(0, 0);
+    /**
+     * How a provider treats a read.
+     *
+     * @param index the read waits for it, for so long at most, and then goes on in any case
+     * @param isEventual whether a key that has only just ended may be shown as gone
+     */
+    record Terms(long index, long patienceMillis, boolean isEventual) {
+        static final Terms NONE = new Terms(0, 0, false);
     }
 
     /** A bundle's completion that may learn on the way who leads. */

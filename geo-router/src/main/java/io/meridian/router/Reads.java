@@ -70,14 +70,13 @@ final class Reads {
 
     /** Takes a read that follows no write under way; false when too many wait already, or one that takes long. */
     boolean take(Command.Read read, Args args, GroupRoute from, ReplySink sink) {
-        // Another node may have told the watched versions. EXEC would take an older value for the one that they are of.
-        boolean needsFloor =
-                promises.level().isEventual() && session.transacted().watchCount() > 0;
-        return take(read, args, from, needsFloor ? Consistency.SESSION : promises.level(), sink);
+        return take(read, args, from, promises.level(), sink);
     }
 
     /** The same with another level than the session's. */
-    boolean take(Command.Read read, Args args, GroupRoute from, Consistency level, ReplySink sink) {
+    boolean take(Command.Read read, Args args, GroupRoute from, Consistency asked, ReplySink sink) {
+        // WATCH may have read on another node. Without its floor this read could be older, and EXEC would not notice.
+        Consistency level = asked.isEventual() && session.transacted().watchCount() > 0 ? Consistency.SESSION : asked;
         if (isAnyLong) {
             return false;
         }
@@ -85,10 +84,10 @@ final class Reads {
         boolean isNext = waiting.isEmpty() || level.isEventual();
         if (isNext && canReadHere(from, level)) {
             // Behind other replies this one is kept for a while, and may show words of the command.
-            Args asked = session.owed() == 0 ? args : args.retained();
+            Args line = session.owed() == 0 ? args : args.retained();
             boolean isTimed = lane.timing().isDue(read.spec());
             asking.timed(isTimed);
-            Reply reply = here(from, from.parse(read.parser(), asked));
+            Reply reply = here(from, from.parse(read.parser(), line));
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
                     lane.timing().took(session, read.spec(), asking.nanos(), true, () -> args);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -17,7 +18,6 @@ import io.meridian.proto.DatabaseView;
 import io.meridian.proto.News;
 import io.meridian.proto.NewsRequest;
 import io.meridian.proto.ReplicaView;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,20 +39,25 @@ import java.util.function.Supplier;
  * of messages and changes as a replica does, for the databases in the {@link Wishes}. Safe for any thread; what a
  * replica tells on its applier's thread, this tells on one of the network's.
  */
-final class RemoteReplica implements Replica, Providers.Reader {
+final class RemoteReplica implements Replica, ProviderLink.Reader {
     /** A provider that is older than this is not waited for to show this node's writes. */
     private static final long KEEPING_UP_MILLIS = 1_000;
 
     private final String group;
     private final Wishes wishes;
-    private final NewsRequest asker;
+    private final Supplier<NewsRequest> asker;
     private final LongSupplier nanoClock;
-    private final Providers providers;
+    private final ProviderLink link;
 
     // Changed by one thread at a time: that of the provider's news.
     private volatile Sight sight;
     private volatile long toldIndex;
+    // As the present provider has told them.
+    private Map<Integer, DatabaseView> told = Map.of();
+    // As of the highest index that this node has known: a provider that is behind must not bring back a user.
     private volatile Map<Integer, DatabaseView> databases = Map.of();
+    private volatile long databasesIndex;
+    private volatile boolean isClosed;
 
     // The highest index of a write that was acknowledged to a client of this node.
     private final AtomicLong acknowledged = new AtomicLong();
@@ -114,27 +120,30 @@ final class RemoteReplica implements Replica, Providers.Reader {
     /**
      * Finds its first provider with the first {@link #tend}.
      *
-     * @param asker names the group, this node and its process
+     * @param asker names the group and its epoch, this node and its process
      * @param level the group's, until a provider tells
+     * @param knownIndex up to which this node has known the group before
      */
     RemoteReplica(
-            NewsRequest asker,
+            Supplier<NewsRequest> asker,
             int level,
+            long knownIndex,
             Wishes wishes,
             Peers peers,
-            Supplier<List<Providers.Candidate>> candidates,
+            Supplier<List<ProviderLink.Candidate>> candidates,
             LongSupplier nanoClock) {
-        this.group = asker.getGroup();
+        this.group = asker.get().getGroup();
+        this.databasesIndex = knownIndex;
         this.asker = asker;
         this.wishes = wishes;
         this.nanoClock = nanoClock;
         this.sight = new Sight("", ReplicaView.newBuilder().setLevel(level).build(), 0, 0, 0, Map.of());
-        this.providers = new Providers(group, peers, candidates, this::request, this);
+        this.link = new ProviderLink(group, peers, candidates, this::request, this);
     }
 
     private NewsRequest request() {
         NewsRequest request = wishes.request()
-                .mergeFrom(asker)
+                .mergeFrom(asker.get())
                 .setAwaitedIndex(
                         waiters.stream().mapToLong(waiter -> waiter.index).min().orElse(0))
                 .build();
@@ -145,10 +154,14 @@ final class RemoteReplica implements Replica, Providers.Reader {
 
     /** Looks after the provider, and ends waits whose time is over; about once a second. */
     void tend() {
-        providers.tend();
+        link.tend();
         long now = nanoClock.getAsLong();
+        giveUp(waiter -> now - waiter.endNanos >= 0);
+    }
+
+    private void giveUp(Predicate<Waiter> those) {
         for (Waiter waiter : List.copyOf(waiters)) {
-            if (now - waiter.endNanos >= 0 && waiters.remove(waiter)) {
+            if (those.test(waiter) && waiters.remove(waiter)) {
                 waiter.action.accept(false);
             }
         }
@@ -156,27 +169,43 @@ final class RemoteReplica implements Replica, Providers.Reader {
 
     /** Forgets what was told, because the group was failed over: other entries get those indexes. */
     void beginAnew() {
-        acknowledged.set(0);
-        providers.beginAnew();
+        link.beginAnew(() -> {
+            Sight before = sight;
+            sight = new Sight("", before.view(), before.heardNanos(), 0, before.incarnation(), before.residences());
+            forgetIndexes();
+        });
     }
 
+    private void forgetIndexes() {
+        acknowledged.set(0);
+        databasesIndex = 0;
+    }
+
+    /** Gives up the provider and all waits. */
     void close() {
-        providers.close();
+        isClosed = true;
+        link.close();
+        giveUp(_ -> true);
     }
 
     @Override
     public void take(String node, News news) {
         Sight before = sight;
-        List<Effect> told = news.getEffectsList().stream().map(NewsWire::effect).toList();
+        List<Effect> all = news.getEffectsList().stream().map(NewsWire::effect).toList();
         Map<Integer, Residence> residences =
                 news.hasResidences() ? NewsWire.residences(news.getResidences()) : before.residences();
         if (before.incarnation() != 0 && before.incarnation() != news.getIncarnation()) {
-            acknowledged.set(0);
+            forgetIndexes();
         }
         toldIndex = before.provider().isEmpty() ? news.getIndex() : Math.max(toldIndex, news.getIndex());
         if (news.hasView()) {
+            if (before.provider().isEmpty()) {
+                // Clients may have come to this group while nobody told of it. Before it is live, so that no later one
+                // is met.
+                missed.run();
+            }
             // The users first: a client that waits for the index goes on by them.
-            List<Integer> changedUsers = learn(news.getView().getDatabasesMap());
+            List<Integer> changedUsers = learn(news.getView().getDatabasesMap(), news.getIndex());
             sight = new Sight(
                     node, news.getView(), nanoClock.getAsLong(), news.getIndex(), news.getIncarnation(), residences);
             changedUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
@@ -188,28 +217,34 @@ final class RemoteReplica implements Replica, Providers.Reader {
                     node, before.view(), before.heardNanos(), before.index(), before.incarnation(), residences);
         }
         if (!watchers.isEmpty()) {
-            told.forEach(this::wakeFor);
+            all.forEach(this::wakeFor);
         }
-        effects.accept(told);
+        effects.accept(all);
     }
 
     /** Takes over what a view tells of databases; gives those whose users are others now. */
-    private List<Integer> learn(Map<Integer, DatabaseView> told) {
+    private List<Integer> learn(Map<Integer, DatabaseView> views, long index) {
         Map<Integer, DatabaseView> all = new HashMap<>();
-        List<Integer> changed = new ArrayList<>();
-        told.forEach((database, view) -> {
-            DatabaseView before = databases.getOrDefault(database, DatabaseView.getDefaultInstance());
-            all.put(
-                    database,
-                    view.hasUsers()
-                            ? view
-                            : view.toBuilder().setUsers(before.getUsers()).build());
-            if (view.hasUsers()) {
-                changed.add(database);
-            }
-        });
+        views.forEach((database, view) -> all.put(
+                database,
+                view.hasUsers()
+                        ? view
+                        : view.toBuilder().setUsers(usersIn(told, database)).build()));
+        told = all;
+        if (index < databasesIndex) {
+            return List.of();
+        }
+        Map<Integer, DatabaseView> before = databases;
         databases = all;
-        return changed;
+        databasesIndex = index;
+        return all.keySet().stream()
+                .filter(database -> !before.containsKey(database)
+                        || !usersIn(before, database).equals(usersIn(all, database)))
+                .toList();
+    }
+
+    private static ByteString usersIn(Map<Integer, DatabaseView> views, int database) {
+        return views.getOrDefault(database, DatabaseView.getDefaultInstance()).getUsers();
     }
 
     private void viewed(Sight before) {
@@ -228,7 +263,7 @@ final class RemoteReplica implements Replica, Providers.Reader {
             isAnyOver |= answer(waiter);
         }
         if (isAnyOver && !waiters.isEmpty()) {
-            providers.ask();
+            link.ask();
         }
     }
 
@@ -290,7 +325,7 @@ final class RemoteReplica implements Replica, Providers.Reader {
     /** Sends the provider the wishes, unless it has been sent this version. */
     void tellWishes(long version) {
         if (askedWishes < version) {
-            providers.ask();
+            link.ask();
         }
     }
 
@@ -316,7 +351,9 @@ final class RemoteReplica implements Replica, Providers.Reader {
         }
     }
 
-    /** The index for which a read at the provider waits a moment, so that it shows the writes of this node's clients. */
+    /**
+     * The index for which a read at the provider waits a moment, so that it shows the writes of this node's clients.
+     */
     long awaitedIndex() {
         return sight.view().getStalenessMillis() <= KEEPING_UP_MILLIS ? acknowledged.get() : 0;
     }
@@ -346,6 +383,12 @@ final class RemoteReplica implements Replica, Providers.Reader {
         return isLive()
                 ? Optional.empty()
                 : Optional.of("has no replica of group " + group + ", and reaches no node with one that serves");
+    }
+
+    /** An error after which clients try again: the next provider is mostly found within a round trip. */
+    @Override
+    public Optional<Reply.Failure> stoppage() {
+        return hindrance().map(reason -> FailureKind.LOADING.failure("this node " + reason));
     }
 
     @Override
@@ -435,13 +478,15 @@ final class RemoteReplica implements Replica, Providers.Reader {
         Waiter waiter = new Waiter(index, nanoClock.getAsLong() + nanos, action);
         waiters.add(waiter);
         long asked = askedIndex;
-        if (!answer(waiter) && (index < asked || asked <= appliedIndex())) {
-            providers.ask();
+        if (isClosed) {
+            giveUp(_ -> true);
+        } else if (!answer(waiter) && (index < asked || asked <= appliedIndex())) {
+            link.ask();
         }
         return () -> waiters.remove(waiter);
     }
 
-    /** For one listener. It is told by the {@link Wishes}, not by the interest. */
+    /** For one listener. The interest is not asked: the {@link Wishes} decide which effects come. */
     @Override
     public void onEffects(Consumer<List<Effect>> listener, Runnable whenMissed, Effects.Interest interest) {
         effects = listener;

@@ -12,14 +12,12 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.value.StringValue;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.topology.Database;
-import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,9 +31,6 @@ import java.util.stream.Collectors;
 
 /** Holds what all sessions of a node share, and its routes to the groups: one router per node. Safe for any thread. */
 public final class Router {
-    /** A replica that this node was given takes over from the provider once it shows nothing older than this. */
-    private static final long CAUGHT_UP_MILLIS = 1_000;
-
     private final Settings settings;
     private volatile Topology topology;
     private final String region;
@@ -44,17 +39,10 @@ public final class Router {
     private final Host host;
     private final SessionTokens tokens;
     private final RequestRoom requestRoom;
-    private final Map<String, Replica> replicas;
-    // Replaced, never changed. Only these are in the map, and no two routes ever have the same ordinal.
-    private volatile List<GroupRoute> routes = List.of();
-    private final Map<String, GroupRoute> routesByName = new ConcurrentHashMap<>();
-    // These two are guarded by the monitor.
-    private int ordinals;
-    private boolean isClosed;
+    private final Routes routes;
     private final Layouts layouts;
-    private final MessageGate gate;
-    private final Remotes remotes;
-    private final Providing providing = new Providing(this);
+    private final RemoteReplicas remotes;
+    private final NewsSender newsSender = new NewsSender(this);
     private final ConcurrentMap<ScheduledExecutorService, Lane> lanes = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
     private final LongSupplier origins;
@@ -162,16 +150,11 @@ public final class Router {
                 .filter(spec -> spec.has(Flag.ENDS_TRANSACTION))
                 .findFirst()
                 .orElseThrow();
-        this.replicas = replicas;
         this.usersFromLeader = new UsersFromLeader(this);
         long start = nextOrigin();
         this.metering = new Metering(this, credentials.catalog().databases(), start);
-        this.remotes = new Remotes(this, start);
-        this.gate = new MessageGate(
-                name -> findRoute(name).map(GroupRoute::replica),
-                effects -> lanes.values().forEach(lane -> lane.listeners().take(effects)),
-                database -> lanes.values().forEach(lane -> lane.listeners().missedMessages(database)),
-                requestTimeoutMillis());
+        this.remotes = new RemoteReplicas(this, start);
+        this.routes = new Routes(this, replicas, lanes.values());
         this.layouts = new Layouts(this, topology);
         credentials.onChange(this::usersChanged);
         followReplicas();
@@ -179,114 +162,34 @@ public final class Router {
 
     private void usersChanged(int database) {
         sessions.usersChanged(database);
-        routes.forEach(route -> providing.changed(route.replica()));
+        routes().forEach(route -> newsSender.changed(route.replica()));
     }
 
-    /**
-     * Has a route for each group: by this node's replica, or by a provider where the node is to have none, or its new
-     * one has not caught up yet.
-     */
-    public synchronized void followReplicas() {
-        if (isClosed) {
-            return;
-        }
-        List<GroupRoute> all = new ArrayList<>();
-        for (Group group : topology.groups()) {
-            Optional<GroupRoute> known = findRoute(group.id().toString()).filter(route -> route.isOf(group));
-            Replica own = replicas.get(group.id().toString());
-            if (!group.isOn(new NodeId(self()))) {
-                GroupRoute route = known.orElseGet(() -> newRoute(group, remotes.make(group.id())));
-                if (!route.isRemote()) {
-                    replace(route, remotes.make(group.id(), route.replica().groupLevel()));
-                }
-                all.add(route);
-            } else if (known.filter(GroupRoute::isRemote).isPresent()) {
-                if (own != null && own.isLive() && own.stalenessMillis() <= CAUGHT_UP_MILLIS) {
-                    replace(known.get(), own);
-                }
-                all.add(known.get());
-            } else if (own != null) {
-                all.add(known.filter(route -> route.replica().equals(own)).orElseGet(() -> newRoute(group, own)));
-            }
-        }
-        routes.stream().filter(route -> !all.contains(route)).forEach(route -> leave(route.replica()));
-        all.forEach(route -> routesByName.put(route.name(), route));
-        routesByName.values().retainAll(all);
-        routes = List.copyOf(all);
-        layouts.learn(topology);
-    }
-
-    private GroupRoute newRoute(Group group, Replica replica) {
-        GroupRoute route = new GroupRoute(ordinals++, group, replica, settings.self());
-        listen(route, replica);
-        return route;
-    }
-
-    private void listen(GroupRoute route, Replica replica) {
-        replica.onEffects(
-                effects -> {
-                    if (replica.equals(route.replica())) {
-                        gate.take(route.name(), effects, replica.residences());
-                        providing.take(replica, effects);
-                    }
-                },
-                () -> {
-                    if (replica.equals(route.replica())) {
-                        missed(route);
-                    }
-                    providing.missed(replica);
-                },
-                interests);
-        replica.onLeaderChange(() -> {
-            route.leaderChanged();
-            replica.leader().ifPresent(peers::leads);
-            providing.changed(replica);
-            for (Lane lane : lanes.values()) {
-                lane.run(() -> lane.leaderChanged(route));
-            }
-        });
-        if (replica instanceof RemoteReplica remote) {
-            remote.tend();
-        }
-    }
-
-    private void missed(GroupRoute route) {
-        lanes.values().forEach(lane -> lane.listeners().missed(route));
-    }
-
-    /** Has a route go by another replica: its sessions keep their floors, and those that listen are told of a gap. */
-    private void replace(GroupRoute route, Replica next) {
-        Replica before = route.replica();
-        route.replica(next);
-        listen(route, next);
-        leave(before);
-        missed(route);
-        layouts.replicaChanged(route);
-    }
-
-    private void leave(Replica replica) {
-        providing.missed(replica);
-        if (replica instanceof RemoteReplica remote) {
-            remote.close();
-        }
+    /** See {@link Routes#follow}. */
+    public void followReplicas() {
+        routes.follow();
     }
 
     /** Ends the streams from providers, and to the nodes that this one provides for, because the node stops. */
-    public synchronized void closeNews() {
-        isClosed = true;
-        routes.forEach(route -> leave(route.replica()));
+    public void closeNews() {
+        routes.close();
     }
 
-    /** Why clients may not be served yet: the groups of which this node has neither a replica nor a provider. */
-    public Optional<String> unprovided() {
-        return routes.stream()
+    /**
+     * Why clients may not be served: a group of which this node has neither a replica nor a provider.
+     *
+     * @param isOnlyHome whether only the groups count that are at home in this region
+     */
+    public Optional<String> unprovided(boolean isOnlyHome) {
+        return routes().stream()
+                .filter(route -> !isOnlyHome || route.homeRegion().equals(region))
                 .flatMap(route -> route.remote().flatMap(RemoteReplica::hindrance).stream())
                 .findFirst();
     }
 
     /** This node's replica of each group, or what stands for it; one of the latter is live, but never serves. */
     public List<Replica> replicas() {
-        return routes.stream().map(GroupRoute::replica).toList();
+        return routes().stream().map(GroupRoute::replica).toList();
     }
 
     /** Whether clients are served by this node's own replica of a group, not through a provider. */
@@ -299,11 +202,11 @@ public final class Router {
         return findRoute(group).flatMap(route -> route.replica().leader());
     }
 
-    public Providing providing() {
-        return providing;
+    public NewsSender newsSender() {
+        return newsSender;
     }
 
-    Remotes remotes() {
+    RemoteReplicas remotes() {
         return remotes;
     }
 
@@ -316,12 +219,10 @@ public final class Router {
      * to be called about once a second.
      */
     public void tend() {
-        if (routes.stream().anyMatch(route -> route.isRemote() && route.isOn(new NodeId(self())))) {
-            followReplicas();
-        }
+        routes.tend();
         remotes.tend();
         layouts.tend();
-        routes.forEach(GroupRoute::noteApplied);
+        routes().forEach(GroupRoute::noteApplied);
         usersFromLeader.ask();
         sessions.tend();
         metering.tend();
@@ -399,7 +300,7 @@ public final class Router {
     public void topology(Topology now) {
         Topology before = topology;
         topology = now;
-        for (GroupRoute route : routes) {
+        for (GroupRoute route : routes()) {
             now.findGroup(route.id()).filter(route::isOf).ifPresent(route::group);
             if (epochOf(route.id(), now) > epochOf(route.id(), before)) {
                 route.remote().ifPresent(RemoteReplica::beginAnew);
@@ -416,7 +317,7 @@ public final class Router {
         }
     }
 
-    private static long epochOf(GroupId id, Topology topology) {
+    static long epochOf(GroupId id, Topology topology) {
         return topology.findGroup(id)
                 .map(group -> group.lineage().getEpoch().getNumber())
                 .orElse(0L);
@@ -496,11 +397,11 @@ public final class Router {
     }
 
     List<GroupRoute> routes() {
-        return routes;
+        return routes.all();
     }
 
     Optional<GroupRoute> findRoute(String group) {
-        return Optional.ofNullable(routesByName.get(group));
+        return routes.find(group);
     }
 
     /** Which groups have the keys of each database. */

@@ -514,7 +514,7 @@ public final class RouterSession implements Session {
      */
     public void beginRepeatable(Bytes key, long content, boolean isImplied) {
         var _ = transactions.begin();
-        long memoryBytesMax = home().replica().memoryBytesMax(databaseId());
+        long memoryBytesMax = host().memoryBytesMax(databaseId());
         transactions.repeatable(new Transaction.Repeatable(key, content, memoryBytesMax), isImplied);
     }
 
@@ -529,7 +529,7 @@ public final class RouterSession implements Session {
     }
 
     @Override
-    public Subscribing subscriptions() {
+    public Subscriptions subscriptions() {
         return subscriptions;
     }
 

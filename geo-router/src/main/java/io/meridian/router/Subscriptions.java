@@ -28,6 +28,7 @@ final class Subscriptions implements Session.Subscribing {
     private final ClientRow row;
     private final Map<Kind, NavigableSet<Bytes>> names = new EnumMap<>(Kind.class);
     private int count;
+    private int begun;
 
     Subscriptions(RouterSession session, Audience audience, Lane lane, Connection connection, ClientRow row) {
         this.session = session;
@@ -48,6 +49,11 @@ final class Subscriptions implements Session.Subscribing {
             throw new CommandException("ERR Can't execute '" + command.name().toLowerCase(Locale.ROOT)
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
+    }
+
+    /** Another number after each command that subscribes. */
+    int begun() {
+        return begun;
     }
 
     void push(Reply.Push message) {
@@ -93,6 +99,7 @@ final class Subscriptions implements Session.Subscribing {
         session.routing().newest().routes().forEach(GroupRoute::checkApplies);
         List<Bytes> kept = wanted.stream().map(Bytes::copy).toList();
         count(kind, kept);
+        begun++;
         Confirmations confirmations = new Confirmations(kind, "subscribe");
         for (Bytes name : kept) {
             if (of(kind).add(name)) {

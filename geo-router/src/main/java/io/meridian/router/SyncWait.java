@@ -38,11 +38,7 @@ final class SyncWait implements Waits.Wait {
                 long leftMillis = Math.max(0, (deadlineNanos - router.nanos()) / 1_000_000);
                 Reply notFresh = new Reply.Failure("ERR not fresh after " + timeoutMillis + " ms");
                 wait = new AppliedWait(
-                                lane,
-                                route.replica(),
-                                floor,
-                                leftMillis,
-                                () -> awaitNext(routes, timeoutMillis, deadlineNanos))
+                                lane, route, floor, leftMillis, () -> awaitNext(routes, timeoutMillis, deadlineNanos))
                         .orElse(() -> later.complete(notFresh));
                 return;
             }

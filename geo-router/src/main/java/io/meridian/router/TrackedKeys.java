@@ -45,6 +45,7 @@ final class TrackedKeys implements Session.Tracking {
     private final Set<Name> keys = new LinkedHashSet<>();
     private Options options = Options.OFF;
     private boolean isBroken;
+    private int begun;
     // The database of the keys, while there is anything to track.
     private int database;
     // The client's own writes, which it is not told of (NOLOOP); null, too, when there was no memory for them.
@@ -71,6 +72,11 @@ final class TrackedKeys implements Session.Tracking {
     @Override
     public boolean isBroken() {
         return isBroken;
+    }
+
+    /** Another number each time that tracking is switched on, or its options are changed. */
+    int begun() {
+        return begun;
     }
 
     int database() {
@@ -113,6 +119,7 @@ final class TrackedKeys implements Session.Tracking {
             ownWrites = new OwnWrites();
         }
         options = wanted;
+        begun++;
         showBroken(false);
     }
 

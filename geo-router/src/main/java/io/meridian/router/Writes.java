@@ -101,7 +101,7 @@ final class Writes implements Sender {
         }
         CompletableFuture<Void> shown = new CompletableFuture<>();
         Runnable end = () -> shown.complete(null);
-        AppliedWait wait = new AppliedWait(lane, replica, floor, router.requestTimeoutMillis(), end).orElse(end);
+        AppliedWait wait = new AppliedWait(lane, session.home(), floor, router.requestTimeoutMillis(), end).orElse(end);
         // A client that leaves meanwhile does not end what is to follow: it counts as done.
         Waits.Wait waiting = () -> {
             wait.cancel();

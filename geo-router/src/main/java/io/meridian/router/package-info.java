@@ -11,7 +11,7 @@
  *
  * <ul>
  *   <li>Taking a command. Session: {@code RouterSession}, {@code Order}, {@code Locals}, {@code Waits}. Lane:
- *       {@code Lane}. Node: {@code Router}, {@code Sessions}, {@code GroupRoute}.
+ *       {@code Lane}. Node: {@code Router}, {@code Sessions}, {@code Routes}, {@code GroupRoute}.
  *   <li>Writes. Session: {@code Writes}, {@code Transactions}, {@code Multi}. Lane: {@code Outbox}, {@code Flight},
  *       {@code LateReads}.
  *   <li>Reads. Session: {@code Reads}, {@code AwaitedRead}, {@code Promises}, {@code Floors}. Node: {@code LongReads}.
@@ -20,6 +20,8 @@
  *   <li>Messages. Session: {@code Subscriptions}. Lane: {@code Listeners}. Node: {@code Audience}.
  *   <li>Keys that clients keep. Session: {@code TrackedKeys}, {@code OwnWrites}. Lane: {@code Trackers},
  *       {@code Prefixes}. Node: {@code Interests}.
+ *   <li>Groups without a replica here. Node: {@code RemoteReplica}, {@code RemoteReplicas}, {@code ProviderLink},
+ *       {@code Wishes}; on the provider, {@code NewsSender}.
  *   <li>Rights. Session: {@code Login}. Node: {@code Credentials}, {@code DatabaseUsers}, {@code AclLog}.
  *   <li>Quotas. Session: {@code ClientQuota}. Lane: {@code Traffic}. Node: {@code DatabaseQuota}, {@code Metering}.
  *   <li>Looking in. Session: {@code TakenCommands}, {@code Observations}, {@code SessionAudit}, {@code SessionTraces}.

@@ -4,6 +4,7 @@ package io.meridian.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.News;
@@ -92,7 +93,7 @@ final class ProvidedTest {
         public NewsStream<NewsRequest> listen(String node, NewsStream<News> news) {
             return delayed(
                     node,
-                    Objects.requireNonNull(providers.get(node)).providing().open(delayed(node, news), loop));
+                    Objects.requireNonNull(providers.get(node)).newsSender().open(delayed(node, news), loop));
         }
 
         private <T> NewsStream<T> delayed(String node, NewsStream<T> to) {
@@ -177,6 +178,86 @@ final class ProvidedTest {
         assertThat(subscriber.heard).hasSize(1);
         writeNear("PUBLISH news hello");
         assertThat(subscriber.heard).hasSize(2).last().asString().contains("hello");
+    }
+
+    @Test
+    void soIsOneInATransactionThatAnotherNodeAnswers() {
+        Client subscriber = new Client(router);
+        List.of("MULTI", "GET k", "SUBSCRIBE news", "EXEC").forEach(subscriber::send);
+        reads.getLast()
+                .completion()
+                .done(new Reply.Array(List.of(Reply.NIL)), new Replica.Shown(EngineReplica.INCARNATION, 1, true, 0));
+        time.settle();
+        assertThat(subscriber.heard).hasSize(3);
+
+        time.pass(2 * WAY_MILLIS);
+        assertThat(subscriber.heard).hasSize(4);
+        writeNear("PUBLISH news hello");
+        assertThat(subscriber.heard).last().asString().contains("hello");
+    }
+
+    /** Its reply is a part of the frontend's buffer, into which other clients' bytes come next. */
+    @Test
+    void noOtherCommandOfAListenerIsHeldBack() {
+        Client tracker = new Client(router);
+        tracker.send("CLIENT TRACKING ON");
+        time.pass(2 * WAY_MILLIS);
+        new Client(router).send("SUBSCRIBE news");
+
+        tracker.send("ECHO mine");
+
+        assertThat(tracker.heard).last().asString().contains("mine");
+    }
+
+    @Test
+    void aProviderThatIsBehindBringsNoUserBack() {
+        passSeconds(1);
+        writeNear("ACL SETUSER ada on >secret");
+        passSeconds(1);
+        assertThat(router.credentials().knownUser(Bytes.of("ada"))).isEqualTo("ada");
+
+        silent.add("near");
+        passSeconds(6);
+
+        assertThat(provider()).isEqualTo("far");
+        assertThat(router.credentials().knownUser(Bytes.of("ada"))).isEqualTo("ada");
+    }
+
+    @Test
+    void aNodeThatHasNotHeardOfAFailOverProvidesNothing() {
+        TopologyRecord.Builder failedOver = limited.record().toBuilder();
+        failedOver.getGroupsBuilder(0).getLineageBuilder().getEpochBuilder().setNumber(9);
+
+        router.topology(new Topology(failedOver.build()));
+        passSeconds(2);
+
+        assertThat(provider()).isEmpty();
+        assertThat(router.leaderOf("us/0")).isEmpty();
+    }
+
+    @Test
+    void aWaitGoesOnWithTheReplicaThatTheNodeIsGiven() {
+        Client client = new Client(router);
+        client.send("GET k");
+        reads.getLast().answer(2, 0);
+        time.settle();
+        client.send("MERIDIAN SYNC " + client.session.promises().floors().text());
+        assertThat(client.heard).hasSize(1);
+
+        var _ = giveReplica(2);
+
+        assertThat(client.heard).last().isEqualTo(Reply.OK.toString());
+    }
+
+    @Test
+    void aLongReadStaysWithItsProviderUntilThatIsSilent() {
+        new Client(router).send("KEYS *");
+        passSeconds(1);
+        assertThat(reads).extracting(Asked::node).containsExactly("near");
+
+        silent.add("near");
+        passSeconds(1);
+        assertThat(reads).extracting(Asked::node).containsExactly("near", "far");
     }
 
     @Test

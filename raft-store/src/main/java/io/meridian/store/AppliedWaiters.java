@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Actions that wait for an index to be applied. Safe for any thread; the lock is held for logarithmic time. */
 final class AppliedWaiters {
@@ -34,6 +35,7 @@ final class AppliedWaiters {
             Comparator.<Waiter>comparingLong(waiter -> waiter.index).thenComparingLong(waiter -> waiter.number));
     private final TreeSet<Waiter> byDeadline = new TreeSet<>(AppliedWaiters::compareDeadlines);
     private long numbers;
+    private volatile boolean isClosed;
     // The lowest index waited for, which the applier reads after each entry, without the lock.
     private volatile long lowest = Long.MAX_VALUE;
 
@@ -58,7 +60,16 @@ final class AppliedWaiters {
         } finally {
             lock.unlock();
         }
+        if (isClosed) {
+            close();
+        }
         return () -> forget(waiter);
+    }
+
+    /** Tells all actions that their index was not applied, later ones at once: nobody looks at deadlines any more. */
+    void close() {
+        isClosed = true;
+        giveUp(_ -> true);
     }
 
     /** Compares by the difference, because {@link System#nanoTime} may overflow. */
@@ -113,13 +124,18 @@ final class AppliedWaiters {
      * @param now by {@link System#nanoTime}
      */
     void giveUpOverdue(long now) {
+        giveUp(waiter -> now - waiter.deadlineNanos > 0);
+    }
+
+    /** Gives up waiters in the order of their deadlines, as long as the test holds. */
+    private void giveUp(Predicate<Waiter> isOverdue) {
         if (lowest == Long.MAX_VALUE) {
             return;
         }
         List<Waiter> overdue = new ArrayList<>();
         lock.lock();
         try {
-            while (!byDeadline.isEmpty() && now - byDeadline.first().deadlineNanos > 0) {
+            while (!byDeadline.isEmpty() && isOverdue.test(byDeadline.first())) {
                 Waiter first = byDeadline.removeFirst();
                 byIndex.remove(first);
                 overdue.add(first);

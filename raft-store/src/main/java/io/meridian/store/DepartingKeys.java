@@ -3,8 +3,8 @@ package io.meridian.store;
 
 import io.meridian.engine.keyspace.Departure;
 import io.meridian.engine.keyspace.Layout;
-import io.meridian.store.memory.MemoryRoom;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /**
  * A replica, as far as a move needs it that takes keys out of its group. Safe for any thread; each call may wait for an
@@ -12,9 +12,9 @@ import java.util.function.LongFunction;
  */
 public final class DepartingKeys {
     private final AppliedState state;
-    private final MemoryRoom room;
+    private final LongSupplier room;
 
-    DepartingKeys(AppliedState state, MemoryRoom room) {
+    DepartingKeys(AppliedState state, LongSupplier room) {
         this.state = state;
         this.room = room;
     }
@@ -39,9 +39,9 @@ public final class DepartingKeys {
         return state.read(group -> group.size(database));
     }
 
-    /** How many bytes more this node may take for keys and values; negative for none. */
+    /** How many bytes more the fullest node of the group may take for keys and values; negative for none. */
     public long roomBytes() {
-        return room.left();
+        return room.getAsLong();
     }
 
     /** How far the group's time is ahead of the calendar. */

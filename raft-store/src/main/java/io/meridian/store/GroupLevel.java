@@ -6,12 +6,15 @@ import io.meridian.engine.entry.Section;
 import io.meridian.store.transport.NodeLevels;
 import io.meridian.store.transport.PeerTransport;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The level of one group: which commands it takes, and who keeps it from taking more.
  *
- * <p>While this node leads, it raises the level to the highest that every replica of the group, learners too, is
+ * <p>While this node leads, it raises the level to the highest that every node of the cluster is
  * connected with and allows. A replica that comes back with an earlier version meanwhile stops at the entry that raises
  * the level: it is missing until the right version is started, but no data is lost.
  */
@@ -41,7 +44,7 @@ final class GroupLevel {
      */
     List<String> awaited(int level) {
         List<String> awaited = new ArrayList<>();
-        for (String node : seats.wanted().nodes()) {
+        for (String node : nodes()) {
             NodeLevels its = transport.levelsOf(node);
             if (its.known() == 0) {
                 awaited.add(node + " (not connected)");
@@ -54,11 +57,18 @@ final class GroupLevel {
         return awaited;
     }
 
+    /** Also those without a replica: a node refuses all that are below the level of any one of its groups. */
+    private Set<String> nodes() {
+        Set<String> nodes = new LinkedHashSet<>(seats.wanted().nodes());
+        nodes.addAll(new TreeSet<>(transport.regions().nodes()));
+        return nodes;
+    }
+
     /** Raises the group's level, where this node leads and all replicas can follow. */
     void tick() {
         if (batcher.isLeading() && now() < known.highest()) {
             int common = known.highest();
-            for (String node : seats.wanted().nodes()) {
+            for (String node : nodes()) {
                 common = Math.min(common, transport.levelsOf(node).allowed());
             }
             if (common > now()) {

@@ -83,6 +83,11 @@ public final class Members {
         return hasParted;
     }
 
+    /** Whether the replica is to vote, by a version of the topology from before this one. */
+    boolean votedBefore(long version) {
+        return seats.isToVote() && seats.wanted().version() < version;
+    }
+
     /** Whether the replica has lost its disk, and waits until {@link Store#replace} lets it in. */
     public boolean isLockedOut() {
         return introductions.isLockedOut();

@@ -4,6 +4,7 @@ package io.meridian.store;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,11 +14,21 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OtherMemories {
     // By node: its bytes in groups of which this node has no replica. Without those that have none.
-    private final Map<String, Long> unshared = new ConcurrentHashMap<>();
+    private final Map<String, Told> unshared = new ConcurrentHashMap<>();
     private volatile Map<String, Long> excess = Map.of();
 
     /** One of this node's replicas: who else has one, and how many bytes its keys and values take. */
     record Held(Membership members, long bytes) {}
+
+    private record Told(long bytes, long version) {}
+
+    /** The version of the topology that all of these go by; 0 while they go by several. */
+    static long versionOf(Collection<Held> replicas) {
+        LongSummaryStatistics all = replicas.stream()
+                .mapToLong(replica -> replica.members().version())
+                .summaryStatistics();
+        return all.getMin() == all.getMax() ? all.getMax() : 0;
+    }
 
     static List<Held> heldBy(Collection<Replica> replicas) {
         return replicas.stream()
@@ -33,10 +44,14 @@ final class OtherMemories {
                 .sum();
     }
 
-    /** Notes what a node has told; 0 also for one that asks this one no more. */
-    void hear(String node, long unsharedBytes) {
+    /**
+     * Notes what a node has told; 0 bytes also for one that asks this one no more.
+     *
+     * @param version see {@link #versionOf}
+     */
+    void hear(String node, long unsharedBytes, long version) {
         if (unsharedBytes > 0) {
-            unshared.put(node, unsharedBytes);
+            unshared.put(node, new Told(unsharedBytes, version));
         } else {
             unshared.remove(node);
         }
@@ -50,8 +65,10 @@ final class OtherMemories {
     /** Works the figures out anew; with each tick. */
     void look(Collection<Held> own) {
         Map<String, Long> found = new HashMap<>();
-        unshared.forEach((node, bytes) -> {
-            long more = bytes - unsharedWith(node, own);
+        long version = versionOf(own);
+        unshared.forEach((node, told) -> {
+            // By two topologies, a group that this node is about to lose would count twice, and keys be evicted for it.
+            long more = version > 0 && told.version() == version ? told.bytes() - unsharedWith(node, own) : 0;
             own.stream()
                     .filter(replica -> more > 0 && replica.members().includes(node))
                     .forEach(replica -> found.merge(replica.members().group(), more, Math::max));

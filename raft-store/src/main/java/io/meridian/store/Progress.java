@@ -40,6 +40,11 @@ final class Progress {
         return forget;
     }
 
+    /** Gives up all waiters, because the replica is closed. */
+    void close() {
+        waiters.close();
+    }
+
     /** Gives up overdue waiters, and looks at JRaft's applied index; with each tick. */
     void tick() {
         waiters.giveUpOverdue(System.nanoTime());

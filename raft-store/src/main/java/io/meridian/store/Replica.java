@@ -219,18 +219,13 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     }
 
     @Override
-    public long memoryBytesMax(int database) {
-        return store.memoryRules().bytesMaxOf(database);
-    }
-
-    @Override
     public Map<Integer, Residence> residences() {
         return state.residences();
     }
 
     /** This replica, for moving keys of a database out of it. */
     public DepartingKeys departing() {
-        return new DepartingKeys(state, store.room());
+        return new DepartingKeys(state, evictions::left);
     }
 
     @Override
@@ -517,6 +512,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         isClosed = true;
         raft.stop();
         leadership.stop("the node is closing");
+        progress.close();
     }
 
     /** Does the replica's regular work, which waits for no disk; with each tick of the store. */

@@ -46,8 +46,9 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                     StandardCopyOption.ATOMIC_MOVE);
             Folders.sync(lost);
             LOG.warn(
-                    "group {} has gone on without this node, which copies it anew. {} has {} writes that the group lacks{}, and the old replica: remove it once it is not needed",
+                    "group {} has gone on without this node{}. {} has {} writes that the group lacks{}, and the old replica: remove it once it is not needed",
                     membership.group(),
+                    membership.includes(options.node()) ? ", which copies it anew" : "",
                     lost,
                     found.writes(),
                     found.isWhole() ? "" : " (it may lack earlier ones too, which only the replica's snapshot has)");
@@ -57,11 +58,15 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         }
     }
 
-    /** Removes the files of a closed replica whose group goes on without it, if there are any. */
-    void release(Membership membership) throws StoreException {
-        if (Files.exists(of(membership)) && membership.epoch().getNumber() > 0) {
+    /**
+     * Removes the files of a closed replica whose group goes on without it, if there are any.
+     *
+     * @param isInDoubt whether they are set aside also where the group itself was not failed over
+     */
+    void release(Membership membership, boolean isInDoubt) throws StoreException {
+        if (Files.exists(of(membership)) && (isInDoubt || membership.epoch().getNumber() > 0)) {
             ReplicaFolder folder = open(membership);
-            if (folder.epoch() != membership.epoch().getNumber()) {
+            if (isInDoubt || folder.epoch() != membership.epoch().getNumber()) {
                 setAside(membership, folder);
             }
         }

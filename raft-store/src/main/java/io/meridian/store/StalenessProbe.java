@@ -65,11 +65,13 @@ final class StalenessProbe implements AutoCloseable {
     }
 
     private FreshnessQuestion.Builder question(String leader, List<Replica> followers) {
+        List<OtherMemories.Held> held = OtherMemories.heldBy(replicas.values());
         FreshnessQuestion.Builder question = FreshnessQuestion.newBuilder()
                 .setHadBetterNotLead(disk.isFull() || disk.hasHungLately(System.nanoTime()))
                 .setTakesNoWrites(disk.isLow() || disk.isHanging())
                 .setTakesNoEntries(!disk.hadRoomForEntries(0, true))
-                .setUnsharedBytes(OtherMemories.unsharedWith(leader, OtherMemories.heldBy(replicas.values())));
+                .setUnsharedBytes(OtherMemories.unsharedWith(leader, held))
+                .setVersion(OtherMemories.versionOf(held));
         for (Replica replica : followers) {
             question.addGroups(replica.group());
             if (replica.freshnessAnswers().isStalled()) {

@@ -280,16 +280,18 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Ends the node's replica of a group that goes on without one here, if there is any, and removes its files; blocks
-     * some seconds at most. What a fail-over has left behind is set aside, as when the replica stays.
+     * Ends the node's replica of a group that goes on without it, if there is one; blocks some seconds at most. Its
+     * files are deleted, or set aside where they may hold what the group has lost.
+     *
+     * @param failedOver the version of the topology that has last failed over the catalog: it may have forgotten voters
      */
-    public void release(Membership without) throws StoreException {
-        Replica running = replicas.remove(without.group());
+    public void release(Membership without, long failedOver) throws StoreException {
+        Optional<Replica> running = Optional.ofNullable(replicas.remove(without.group()));
         folders.remove(without.group());
-        if (running != null) {
-            running.close();
-        }
-        directories.release(without);
+        running.ifPresent(Replica::close);
+        directories.release(
+                without,
+                running.filter(own -> own.members().votedBefore(failedOver)).isPresent());
     }
 
     /**

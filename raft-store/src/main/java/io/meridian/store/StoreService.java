@@ -205,7 +205,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             }
             otherDisks.hear(
                     node, question.getHadBetterNotLead(), question.getTakesNoWrites(), question.getTakesNoEntries());
-            otherMemories.hear(node, question.getUnsharedBytes());
+            otherMemories.hear(node, question.getUnsharedBytes(), question.getVersion());
             answers.onNext(answer(question));
         }
 
@@ -225,7 +225,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             // A broken connection may be noticed after the node has asked by another one.
             if (askers.remove(node, this)) {
                 otherDisks.forget(node);
-                otherMemories.hear(node, 0);
+                otherMemories.hear(node, 0, 0);
             }
         }
     }

@@ -74,4 +74,17 @@ class AppliedWaitersTest {
         assertThat(ran).endsWith("for ever").hasSize(3);
         assertThat(waiters.size()).isZero();
     }
+
+    /** A write that waits to be shown by a replica that is taken from its node would never be answered. */
+    @Test
+    void nobodyWaitsForAReplicaThatIsClosed() {
+        AppliedWaiters closing = new AppliedWaiters();
+        List<Boolean> heard = new ArrayList<>();
+        var _ = closing.add(5, 0, 60_000, heard::add);
+
+        closing.close();
+        var _ = closing.add(6, 0, 60_000, heard::add);
+
+        assertThat(heard).containsExactly(false, false);
+    }
 }

@@ -29,8 +29,8 @@ public final class Visibility {
     }
 
     /**
-     * The same without pauses, to warm up. A JVM compiles a method after thousands of calls: at the pace of {@link #run}
-     * it would still be at it after minutes, and the slowest writes would be those that met a compiler.
+     * The same without pauses, to warm up. A JVM compiles a method after thousands of calls: at the pace of {@link
+     * #run} it would still be at it after minutes, and the slowest writes would be those that met a compiler.
      */
     public static void hurry(RespClient writer, RespClient reader, int writes)
             throws IOException, InterruptedException {

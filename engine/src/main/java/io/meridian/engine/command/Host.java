@@ -36,6 +36,11 @@ public interface Host {
      */
     Reply configure(Session session, Map<String, String> changes);
 
+    /** How many bytes of heap a database may take by this node's rules; {@link Long#MAX_VALUE} where it has none. */
+    default long memoryBytesMax(int database) {
+        return Long.MAX_VALUE;
+    }
+
     /** MEMORY STATS: figures by Redis' names. */
     Reply memoryStats(Session session);
 

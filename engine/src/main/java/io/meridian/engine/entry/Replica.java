@@ -40,6 +40,8 @@ public interface Replica {
      * Whether it serves, and goes on applying what its group writes: not when its disk has had too little space for
      * that for some seconds. It then still answers reads, with ever older data, but a client that waits for a change
      * here waits in vain; {@link #onEffects} tells when that begins. Costs no more than {@link #isServing}.
+     *
+     * <p>What stands for another node's replica never serves, and is live while it is told of changes.
      */
     default boolean isLive() {
         return isServing();
@@ -66,11 +68,6 @@ public interface Replica {
 
     /** The level that the group is at: it runs no command, and no option, that needs a higher one. */
     int groupLevel();
-
-    /** How many bytes of heap a database may take by this node's rules; {@link Long#MAX_VALUE} where it has none. */
-    default long memoryBytesMax(int database) {
-        return Long.MAX_VALUE;
-    }
 
     /** What the group holds of the databases that have moved, by their ids, as far as it is applied here. */
     default Map<Integer, Residence> residences() {

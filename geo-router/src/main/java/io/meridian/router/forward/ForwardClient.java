@@ -66,8 +66,9 @@ public final class ForwardClient implements Peers, AutoCloseable {
                         .setLinearizable(read.linearizable())
                         .setFloor(read.floor())
                         .setIncarnation(read.incarnation())
-                        .setAwaitedIndex(read.awaited().index())
-                        .setPatienceMillis((int) Math.min(read.awaited().patienceMillis(), Integer.MAX_VALUE)));
+                        .setEventual(read.terms().isEventual())
+                        .setAwaitedIndex(read.terms().index())
+                        .setPatienceMillis((int) Math.min(read.terms().patienceMillis(), Integer.MAX_VALUE)));
         var _ = link(node).send(request, new ForwardLink.ReadCall(completion));
     }
 

@@ -290,7 +290,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                     || replica.floorOf(request.getIncarnation(), request.getFloor()) > replica.appliedIndex()) {
                 reading.newest();
             } else {
-                reading.here();
+                reading.here(request.getEventual() ? Consistency.EVENTUAL : Consistency.SESSION);
             }
         }
 
@@ -307,8 +307,8 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 this.read = read;
             }
 
-            void here() {
-                read.here(Consistency.SESSION, Runnable::run, this);
+            void here(Consistency level) {
+                read.here(level, Runnable::run, this);
             }
 
             void newest() {

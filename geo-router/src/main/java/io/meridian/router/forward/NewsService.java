@@ -6,8 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.meridian.proto.News;
 import io.meridian.proto.NewsRequest;
 import io.meridian.proto.ReplicaNewsGrpc;
+import io.meridian.router.NewsSender;
 import io.meridian.router.NewsStream;
-import io.meridian.router.Providing;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -21,31 +21,35 @@ public final class NewsService extends ReplicaNewsGrpc.ReplicaNewsImplBase {
     /** With so many bytes waiting for a node, its stream is ended. Other nodes mostly wait for the same arrays. */
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
-    private final Supplier<Optional<Providing>> providing;
+    private final Supplier<Optional<NewsSender>> newsSender;
     private final Executor viewers;
 
     /**
-     * @param providing empty while the node starts
-     * @param viewers see {@link Providing#open}
+     * @param newsSender empty while the node starts
+     * @param viewers see {@link NewsSender#open}
      */
-    public NewsService(Supplier<Optional<Providing>> providing, Executor viewers) {
-        this.providing = providing;
+    public NewsService(Supplier<Optional<NewsSender>> newsSender, Executor viewers) {
+        this.newsSender = newsSender;
         this.viewers = viewers;
     }
 
     @Override
     public StreamObserver<NewsRequest> listen(StreamObserver<News> news) {
-        AnswerQueue<News> queue = new AnswerQueue<>((ServerCallStreamObserver<News>) news);
-        Optional<NewsStream<NewsRequest>> requests = providing.get().map(own -> own.open(new Out(queue), viewers));
+        ServerCallStreamObserver<News> call = (ServerCallStreamObserver<News>) news;
+        AnswerQueue<News> queue = new AnswerQueue<>(call);
+        Optional<NewsStream<NewsRequest>> requests = newsSender.get().map(own -> own.open(new Out(queue), viewers));
+        // After an end by this side, gRPC tells nothing else.
+        call.setOnCloseHandler(() -> requests.ifPresent(NewsStream::end));
         if (requests.isEmpty()) {
             queue.complete();
         }
-        queue.takeRequest();
+        // Also while news wait, unlike other requests: the other node takes a provider that shows no views for old.
+        call.request(1);
         return new StreamObserver<>() {
             @Override
             public void onNext(NewsRequest request) {
                 requests.ifPresent(open -> open.send(request));
-                queue.takeRequest();
+                call.request(1);
             }
 
             @Override

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -116,7 +117,7 @@ public final class TopologyEdit {
                 .findFirst()
                 .orElseThrow(() -> new RefusedException("a region has " + Seeding.GROUPS_MAX + " groups at most"));
         List<NodeId> founders = voters.isEmpty()
-                ? chosenOf(region, Votes.USUAL, List.of(), isThere)
+                ? chosenOf(region, Votes.USUAL, (_, _) -> 0, isThere)
                 : voters.stream().distinct().toList();
         if (voters.isEmpty()
                 && founders.size() < Math.min(Votes.USUAL, now.nodesOf(region).size())) {
@@ -185,6 +186,7 @@ public final class TopologyEdit {
             Optional<NodeId> successor = new Votes(now())
                     .fewestFirst(region).stream()
                             .filter(other -> !group.isVoter(other) && isThere.test(other))
+                            .sorted(Comparator.comparing(other -> !group.isOn(other)))
                             .findFirst();
             if (group.voters().size() == Votes.USUAL && successor.isPresent()) {
                 make(new Votes.Move(group.id(), node, successor.get()));
@@ -338,23 +340,24 @@ public final class TopologyEdit {
     }
 
     /**
-     * Makes a region the home of a group, with voters there alone: those that it has, then those with few votes.
+     * Makes a region the home of a group, with voters there alone: those that it has, then those with a replica,
+     * which need not copy it first, then those with few votes.
      *
      * @param isThere whether a node answers: only these are chosen
      */
     public void moveHome(GroupId id, RegionId to, Predicate<NodeId> isThere) throws RefusedException {
         GroupRecord.Builder group = group(id);
-        List<String> voters = List.copyOf(group.getVotersList());
+        Group present = now().group(id);
+        Comparator<NodeId> bestFirst = Comparator.<NodeId, Boolean>comparing(node -> !present.isVoter(node))
+                .thenComparing(node -> !present.isOn(node));
         group.setHome(to.name());
-        setVoters(id, chosenOf(to, Math.max(Votes.USUAL, voters.size()), voters, isThere));
+        setVoters(id, chosenOf(to, Math.max(Votes.USUAL, present.voters().size()), bestFirst, isThere));
     }
 
-    private List<NodeId> chosenOf(RegionId region, int count, List<String> preferred, Predicate<NodeId> isThere)
+    private List<NodeId> chosenOf(RegionId region, int count, Comparator<NodeId> bestFirst, Predicate<NodeId> isThere)
             throws RefusedException {
-        List<NodeId> all = new Votes(now())
-                .fewestFirst(region).stream()
-                        .sorted(Comparator.comparing(node -> !preferred.contains(node.name())))
-                        .toList();
+        List<NodeId> all =
+                new Votes(now()).fewestFirst(region).stream().sorted(bestFirst).toList();
         if (all.isEmpty()) {
             throw new RefusedException(UnknownName.region(region, before));
         }
@@ -460,6 +463,15 @@ public final class TopologyEdit {
      * and so do the nodes that leave, whose votes they may still need.
      */
     public static Topology completed(Topology settled, Predicate<Group> isSettled) {
+        return completed(settled, isSettled, (_, _) -> true);
+    }
+
+    /**
+     * The same where some replicas may be empty still. A node that was to lose its replica keeps it beyond the change
+     * while another of its region has not caught up: it may have the region's only copy.
+     */
+    public static Topology completed(
+            Topology settled, Predicate<Group> isSettled, BiPredicate<NodeId, Group> hasCaughtUp) {
         boolean areAllSettled = settled.groups().stream().allMatch(isSettled);
         TopologyRecord.Builder next =
                 settled.record().toBuilder().setVersion(settled.version() + 1).clearNodes();
@@ -468,7 +480,7 @@ public final class TopologyEdit {
                 .forEach(next::addNodes);
         next.getGroupsBuilderList().stream()
                 .filter(group -> isSettled.test(settled.group(GroupId.parse(group.getId()))))
-                .forEach(group -> group.clearOutgoing()
+                .forEach(group -> keepNeeded(group, settled, hasCaughtUp)
                         .getLineageBuilder()
                         .setHasBegun(true)
                         .getEpochBuilder()
@@ -479,6 +491,17 @@ public final class TopologyEdit {
                 .forEach(next::removeReplicas);
         next.getChangeBuilder().setIsUnderWay(false).clearAwaited();
         return new Topology(next.build());
+    }
+
+    private static GroupRecord.Builder keepNeeded(
+            GroupRecord.Builder record, Topology topology, BiPredicate<NodeId, Group> hasCaughtUp) {
+        Group group = topology.group(GroupId.parse(record.getId()));
+        List<String> needed = record.getOutgoingList().stream()
+                .filter(outgoing -> record.getLearnersList().stream()
+                        .filter(learner -> topology.regionOf(learner).equals(topology.regionOf(outgoing)))
+                        .anyMatch(learner -> !hasCaughtUp.test(new NodeId(learner), group)))
+                .toList();
+        return record.clearOutgoing().addAllOutgoing(needed);
     }
 
     private NodeRecord.Builder node(NodeId id) throws RefusedException {

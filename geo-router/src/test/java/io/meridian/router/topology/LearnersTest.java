@@ -115,6 +115,30 @@ final class LearnersTest {
     }
 
     @Test
+    void aRegionKeepsItsOldCopyWhileTheNewOneIsEmpty() throws RefusedException {
+        TopologyEdit adding = new TopologyEdit(limited());
+        adding.addNode(node(EU, 5));
+        TopologyEdit edit = new TopologyEdit(done(adding));
+        edit.balanceLearners(List.of(EU), _ -> true);
+        Topology superseded = ordered(new TopologyEdit(ordered(edit)));
+
+        Topology ended = TopologyEdit.completed(
+                superseded, _ -> true, (node, _) -> !node.equals(node(EU, 5).id()));
+
+        assertThat(counts(ended, EU)).containsExactly(3, 3, 3, 3, 2);
+    }
+
+    @Test
+    void aNewHomesVotersAreFirstThoseThatHaveAReplica() throws RefusedException {
+        Topology before = limited();
+        for (Group group : before.groups().subList(0, 4)) {
+            TopologyEdit edit = new TopologyEdit(before);
+            edit.moveHome(group.id(), EU, _ -> true);
+            assertThat(edit.now().group(group.id()).voters()).containsAll(in(before, group.id(), EU));
+        }
+    }
+
+    @Test
     void aNewNodeGetsReplicasOnlyByBalancing() throws RefusedException {
         TopologyEdit adding = new TopologyEdit(limited());
         adding.addNode(node(EU, 5));

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
  * <p>The measure is the engine's own account, which falls with each removal; garbage has no part in it. The heap is
  * only asked whether it is so full of other things that the account must not grow for now. For any thread.
  *
- * <p>A node holds databases of many groups, and each leader evicts only keys of its own. A database with less than its share
- * must not evict because another region's data grows. So it is lent room while others have more than theirs and can
- * evict: their leaders see that the node is over its limit, and give the room back.
+ * <p>A node holds databases of many groups, and each leader evicts only keys of its own. A database with less than its
+ * share must not evict because another region's data grows. So it is lent room while others have more than theirs and
+ * can evict: their leaders see that the node is over its limit, and give the room back.
  */
 public final class MemoryRoom {
     /** The part of its limit that a node may hold beyond it: evictions come a moment after the write. */

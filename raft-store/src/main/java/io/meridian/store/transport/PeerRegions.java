@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,6 +21,7 @@ public final class PeerRegions {
     private final Map<String, Far> byName = new HashMap<>();
     private final List<Consumer<Far>> listeners = new ArrayList<>();
     private volatile Map<String, Far> byNode = Map.of();
+    private volatile Set<String> nodes = Set.of();
     private volatile boolean mayRelay;
 
     /** Another region. */
@@ -80,6 +82,12 @@ public final class PeerRegions {
         }
         this.mayRelay = mayRelay;
         byNode = far;
+        nodes = Set.copyOf(regionOfNode.keySet());
+    }
+
+    /** All nodes of the cluster, this one among them; none before they are {@linkplain #set set}. */
+    public Set<String> nodes() {
+        return nodes;
     }
 
     private Far named(String region) {

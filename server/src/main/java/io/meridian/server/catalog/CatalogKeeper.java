@@ -128,6 +128,11 @@ public final class CatalogKeeper implements AutoCloseable {
         return store.isConnected(node.name());
     }
 
+    /** How many bytes keys and values may take on this node. */
+    long memoryBytesMax() {
+        return store.memoryRules().bytesMax();
+    }
+
     boolean isFixed() {
         return isFixed;
     }
@@ -298,7 +303,7 @@ public final class CatalogKeeper implements AutoCloseable {
             Survey survey = survey(false);
             if (survey.topology().record().getChange().getIsUnderWay()
                     && survey.awaited().isEmpty()) {
-                proposeHere(TopologyEdit.completed(survey.topology(), survey::isSettled)
+                proposeHere(TopologyEdit.completed(survey.topology(), survey::isSettled, survey::hasCaughtUp)
                                 .record())
                         .join();
             }

@@ -3,6 +3,7 @@ package io.meridian.server.catalog;
 
 import io.meridian.proto.Change;
 import io.meridian.router.topology.Group;
+import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
@@ -12,10 +13,14 @@ import io.meridian.server.admin.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Makes changes of the topology: one at a time, and none that would cost a group its majority. */
 record Changes(CatalogKeeper keeper) {
+    /** The part of its limit beyond it that a node may be given: evictions or removals bring it back. */
+    private static final int OVERFULL_PART = 4;
+
     /**
      * A change that somebody asks for, again and again until it is done.
      *
@@ -102,6 +107,7 @@ record Changes(CatalogKeeper keeper) {
             }
             Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             requireUnderstood(survey);
+            requireRoom(next, survey, keeper.memoryBytesMax());
             for (Group group : next.groups()) {
                 requireMajority(group, survey, wish);
             }
@@ -137,6 +143,32 @@ record Changes(CatalogKeeper keeper) {
                 throw new RefusedException(
                         "node " + node.id()
                                 + " is connected, but tells nothing of its replicas: if it runs an earlier version, upgrade it first; else try again");
+            }
+        }
+    }
+
+    /**
+     * Refuses to give a node of a limited region more groups than it has memory for. Only a move must keep within the
+     * limit: the nodes of a cache are always full, and must be able to take over from one that is lost.
+     *
+     * @param bytesMax this node's limit, which all are to have
+     */
+    static void requireRoom(Topology next, Survey survey, long bytesMax) throws RefusedException {
+        Topology now = survey.topology();
+        boolean beginsMove = next.move().isPresent() && now.move().isEmpty();
+        for (NodeAddress node : next.nodes()) {
+            Set<GroupId> had = now.groupsOn(node.id()).stream().map(Group::id).collect(Collectors.toSet());
+            List<Group> groups = next.groupsOn(node.id()).stream()
+                    .flatMap(group -> now.findGroup(group.id()).stream())
+                    .toList();
+            long bytes = groups.stream().mapToLong(survey::memoryBytes).sum();
+            boolean gains = groups.stream().anyMatch(group -> !had.contains(group.id()));
+            if (gains
+                    && now.replicasMax(node.region()).isPresent()
+                    && bytes - bytesMax > (beginsMove ? 0 : bytesMax / OVERFULL_PART)) {
+                throw new RefusedException("node " + node.id() + " would hold " + bytes + " bytes in the groups "
+                        + groups.stream().map(Group::id).toList() + ", and may hold " + bytesMax
+                        + ": raise limits.maxmemory, or remove keys first");
             }
         }
     }

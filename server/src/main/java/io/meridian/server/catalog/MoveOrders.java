@@ -6,11 +6,11 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.proto.MoveRecord;
-import io.meridian.proto.ReplicaReport;
 import io.meridian.router.Layouts;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
 import io.meridian.server.admin.Order;
@@ -167,7 +167,7 @@ public final class MoveOrders {
                 if (next.prefixes().size() > Layout.PREFIXES_MAX) {
                     throw new RefusedException("a database has " + Layout.PREFIXES_MAX + " placed prefixes at most");
                 }
-                plan.append(planOf(database, source, target, prefix.isEmpty() && !from.isSplit()));
+                plan.append(planOf(database, source, target, prefix.isEmpty() && !from.isSplit(), survey));
                 edit.move(MoveRecord.newBuilder()
                         .setDatabase(database.id())
                         .setSource(source)
@@ -185,12 +185,20 @@ public final class MoveOrders {
         return told(outcome, List.of(database));
     }
 
-    private String planOf(Database database, String source, String target, boolean isWhole) {
-        long bytes = store.replica(source)
-                .map(replica -> replica.departing().memoryBytes(database.id()))
-                .orElse(0L);
-        return "\n" + (isWhole ? "" : "up to ") + bytes + " bytes would be copied from group " + source + " to "
-                + target + "; each node needs as much free memory meanwhile";
+    private String planOf(Database database, String source, String target, boolean isWhole, Survey survey) {
+        Group left = survey.topology().group(GroupId.parse(source));
+        Optional<Long> own =
+                store.replica(source).map(replica -> replica.departing().memoryBytes(database.id()));
+        List<NodeId> lacking = survey.topology().group(GroupId.parse(target)).voters().stream()
+                .filter(voter -> !left.isOn(voter))
+                .toList();
+        return "\n" + (isWhole && own.isPresent() ? "" : "up to ") + own.orElseGet(() -> survey.memoryBytes(left))
+                + " bytes would be copied from group " + source + " to " + target
+                + "; each node needs as much free memory meanwhile"
+                + (lacking.isEmpty()
+                        ? ""
+                        : ", and " + lacking + " another " + survey.memoryBytes(left) + " bytes for a replica of "
+                                + source);
     }
 
     private static int pauseMillis(Order.Request request) {
@@ -221,10 +229,7 @@ public final class MoveOrders {
                 .min(Comparator.<Group, Boolean>comparing(
                                 group -> !group.id().toString().equals(source))
                         .thenComparing(group -> !from.has(group.id().toString()))
-                        .thenComparingLong(group -> survey.of(group)
-                                .mapToLong(ReplicaReport::getMemoryBytes)
-                                .max()
-                                .orElse(0)))
+                        .thenComparingLong(survey::memoryBytes))
                 .map(group -> group.id().toString())
                 .orElseThrow(() -> new RefusedException(
                         "no group is called " + named + ", or is at home there: see 'admin topology'"));

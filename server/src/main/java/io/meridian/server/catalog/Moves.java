@@ -65,6 +65,15 @@ public final class Moves {
                 .collect(Collectors.toSet());
     }
 
+    /** Those of some nodes that have a replica of a group. */
+    public Set<String> withReplicas(Set<String> nodes, String group) {
+        return keeper.topology().findGroup(GroupId.parse(group)).stream()
+                .flatMap(known -> known.nodes().stream())
+                .map(NodeId::name)
+                .filter(nodes::contains)
+                .collect(Collectors.toSet());
+    }
+
     /** The regions of some nodes, other than this node's own. */
     public Set<String> otherRegionsOf(Set<String> nodes) {
         Topology now = keeper.topology();

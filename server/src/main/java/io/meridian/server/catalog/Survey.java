@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.catalog;
 
+import io.meridian.proto.GroupRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
@@ -114,11 +115,25 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
                 lines.add("node " + node + " catches up");
             }
         }
-        return lines;
+        for (GroupRecord record : topology.record().getGroupsList()) {
+            Group group = topology.group(GroupId.parse(record.getId()));
+            // Also those that a change before this one has named.
+            record.getLearnersList().stream()
+                    .map(NodeId::new)
+                    .filter(node -> record.getOutgoingCount() > 0 && concerned().contains(group))
+                    .filter(node -> mayVote(node) && !hasCaughtUp(node, group))
+                    .forEach(node -> lines.add("node " + node + " catches up"));
+        }
+        return lines.stream().distinct().toList();
+    }
+
+    /** How many bytes of heap a group's keys and values take. */
+    long memoryBytes(Group group) {
+        return of(group).mapToLong(ReplicaReport::getMemoryBytes).max().orElse(0);
     }
 
     /** Also where the node is to have no replica of the group. */
-    private boolean hasCaughtUp(NodeId node, Group group) {
+    boolean hasCaughtUp(NodeId node, Group group) {
         return !group.isOn(node)
                 || of(node, group)
                         .filter(report -> report.getIsServing() && report.getStalenessMillis() < CAUGHT_UP_MILLIS)

@@ -6,6 +6,7 @@ import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaCheckup;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.Region;
+import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.Votes;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
@@ -35,6 +36,10 @@ final class Diagnosis {
             String name = group.id().toString();
             boolean hasLeader = checkups.hasLeader(group);
             ofVoters(checkups, group, hasLeader).ifPresent(found -> all.add(found.inGroup(name)));
+            checkups.topology()
+                    .regions()
+                    .forEach(region -> ofLimit(checkups.topology(), group, region)
+                            .ifPresent(found -> all.add(found.inGroup(name))));
             for (String node : Checkups.nodesOf(group)) {
                 if (checkups.told().containsKey(node)) {
                     checkups.replica(node, group)
@@ -77,6 +82,19 @@ final class Diagnosis {
                         "moving",
                         "under way: " + move.getDescription(),
                         "Wait: the same command, given again, tells how far it is."));
+    }
+
+    private static Optional<Finding> ofLimit(Topology topology, Group group, Region region) {
+        long has = region.nodes().stream().filter(node -> group.isOn(node.id())).count();
+        int wanted = Math.min(
+                region.nodes().size(), topology.replicasMax(region.id()).orElse(0));
+        return has >= wanted
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Severity.WARNING,
+                        "few-replicas",
+                        "it has %d of %d replicas in %s".formatted(has, wanted, region.id()),
+                        "Start the region's nodes, and run 'meridian admin balance'."));
     }
 
     private static Finding uneven(Region region) {

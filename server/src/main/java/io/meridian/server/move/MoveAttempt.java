@@ -97,14 +97,14 @@ final class MoveAttempt {
         DepartingKeys keys = source.departing();
         long total = keys.memoryBytes(move.getDatabase());
         // How much a prefix has shows only while it is copied.
-        requireRoom(source, to.has(move.getSource()) ? 0 : total);
+        requireRoom(target, to.has(move.getSource()) ? 0 : total);
         long apartMillis = requireCalendars(source, target);
         ofTarget.take(Step.EXPECT, from);
         try (Copy copy = new Copy(
                 keys,
                 keys.begin(move.getDatabase(), from, to, move.getTarget()),
                 ofTarget,
-                bytes -> check(source, target, bytes))) {
+                bytes -> check(target, bytes))) {
             while (copy.walk()) {
                 moves.progress("copies keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
@@ -136,7 +136,7 @@ final class MoveAttempt {
     }
 
     /** Looks whether the copy may go on with a piece of so many bytes of heap. */
-    private void check(Replica source, Replica target, long bytes) {
+    private void check(Replica target, long bytes) {
         if (lastRoundNanos.isPresent()) {
             // Clients wait now, and unless a large key has just changed, the end is nearer than the way back.
             if (millisSince(lastRoundNanos.getAsLong()) > move.getPauseMillis()) {
@@ -148,15 +148,15 @@ final class MoveAttempt {
         if (!target.isLeader() || !moves.underWay().equals(Optional.of(move))) {
             throw Setback.passing("the move has another leader, or was cancelled");
         }
-        requireRoom(source, bytes);
+        requireRoom(target, bytes);
     }
 
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
-    private static void requireRoom(Replica source, long bytes) {
-        long room = source.departing().roomBytes();
+    private static void requireRoom(Replica target, long bytes) {
+        long room = target.departing().roomBytes();
         if (room < bytes + ROOM_BYTES_MIN) {
             throw Setback.lasting("each node needs memory for a copy of the keys, and has only " + Math.max(0, room)
                     + " bytes left: raise limits.maxmemory");
@@ -241,8 +241,9 @@ final class MoveAttempt {
 
     /** The regions of some nodes in which none of them comes to apply an entry soon. */
     private Set<String> regionsBehind(Set<String> nodes, Layout.Fence entry) throws InterruptedException {
-        Set<String> behind = new TreeSet<>(moves.otherRegionsOf(nodes));
-        behind.removeAll(moves.otherRegionsOf(errands.awaitApplied(nodes, entry)));
+        Set<String> holders = moves.withReplicas(nodes, entry.group());
+        Set<String> behind = new TreeSet<>(moves.otherRegionsOf(holders));
+        behind.removeAll(moves.otherRegionsOf(errands.awaitApplied(holders, entry)));
         return behind;
     }
 }

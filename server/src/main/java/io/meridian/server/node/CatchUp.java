@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,8 +14,11 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits until this node's replicas show all that their groups' leaders had committed when asked. */
-record CatchUp(Collection<Replica> replicas, ScheduledExecutorService timer) {
+/**
+ * Waits until this node's replicas, or those of its providers, show all that their groups' leaders had committed when
+ * asked.
+ */
+record CatchUp(Collection<? extends io.meridian.engine.entry.Replica> replicas, ScheduledExecutorService timer) {
     private static final long LOOK_MILLIS = 10;
 
     /**
@@ -26,8 +28,9 @@ record CatchUp(Collection<Replica> replicas, ScheduledExecutorService timer) {
     CompletionStage<Void> within(Duration timeout) {
         List<Wanted> wanted = new ArrayList<>();
         long asked = System.nanoTime();
-        for (Replica replica : replicas) {
-            wanted.add(new Wanted(replica, replica.status().committedIndex(), asked));
+        for (var replica : replicas) {
+            wanted.add(new Wanted(
+                    replica, replica instanceof Replica own ? own.status().committedIndex() : 0, asked));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         ScheduledFuture<?> looking = timer.scheduleWithFixedDelay(
@@ -38,9 +41,10 @@ record CatchUp(Collection<Replica> replicas, ScheduledExecutorService timer) {
 
     private static void look(List<Wanted> wanted, long deadlineNanos, CompletableFuture<Void> done) {
         wanted.removeIf(Wanted::isShown);
-        Optional<Replica> stopped = wanted.stream()
+        var stopped = wanted.stream()
                 .map(Wanted::replica)
-                .filter(replica -> replica.status().problem().isPresent())
+                .filter(replica ->
+                        replica instanceof Replica own && own.status().problem().isPresent())
                 .findFirst();
         if (wanted.isEmpty()) {
             done.complete(null);
@@ -54,7 +58,7 @@ record CatchUp(Collection<Replica> replicas, ScheduledExecutorService timer) {
     }
 
     /** A replica that has not been seen to be fresh yet. */
-    private record Wanted(Replica replica, long committedIndex, long askedNanos) {
+    private record Wanted(io.meridian.engine.entry.Replica replica, long committedIndex, long askedNanos) {
         /**
          * Whether the replica shows all that was committed when asked. A leader does if a majority has just confirmed
          * it; another replica does once its state is more recent than the question.
@@ -62,7 +66,10 @@ record CatchUp(Collection<Replica> replicas, ScheduledExecutorService timer) {
         boolean isShown() {
             // Taken before the status, so that the time between the two does not make the replica look more recent.
             long sinceAskedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
-            ReplicaStatus now = replica.status();
+            if (!(replica instanceof Replica own)) {
+                return replica.stalenessMillis() < sinceAskedMillis;
+            }
+            ReplicaStatus now = own.status();
             long staleness = now.stalenessMillis().orElse(Long.MAX_VALUE);
             return now.isServing()
                     && now.appliedIndex() >= committedIndex

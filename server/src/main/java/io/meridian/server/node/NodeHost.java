@@ -27,6 +27,7 @@ final class NodeHost implements Host {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Supplier<Router> router;
+    private final Store store;
     private final NodeSettings settings;
     private final MemoryReport memory;
     private final PersistenceReport persistence;
@@ -45,6 +46,7 @@ final class NodeHost implements Host {
             Supplier<Router> router,
             Supplier<Topology> topology) {
         this.router = router;
+        this.store = store;
         Supplier<ClientFigures> figures = () -> router.get().sessions().figures();
         this.settings = new NodeSettings(
                 config, limits, counters.slowLog(), () -> router.get().sessions());
@@ -119,6 +121,11 @@ final class NodeHost implements Host {
     public void resetCounters() {
         stats.reset();
         commands.reset();
+    }
+
+    @Override
+    public long memoryBytesMax(int database) {
+        return store.memoryRules().bytesMaxOf(database);
     }
 
     @Override

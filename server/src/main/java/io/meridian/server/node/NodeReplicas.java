@@ -106,7 +106,8 @@ final class NodeReplicas {
                 if (byGroup.remove(members.group()) != null) {
                     listeners.forEach(listener -> listener.dropped(members.group()));
                 }
-                store.release(members);
+                store.release(
+                        members, topology.catalogGroup().lineage().getEpoch().getNumber());
             } else if (running.isPresent()) {
                 running.get().members().want(members, preferredLeader(group, topology));
             } else {

@@ -14,7 +14,7 @@ import io.meridian.rest.RestServer;
 import io.meridian.router.Counters;
 import io.meridian.router.Credentials;
 import io.meridian.router.LongReads;
-import io.meridian.router.Providing;
+import io.meridian.router.NewsSender;
 import io.meridian.router.Router;
 import io.meridian.router.Turns;
 import io.meridian.router.forward.ForwardClient;
@@ -185,7 +185,7 @@ public final class Serving implements AutoCloseable {
             opened(catalog);
             Turns turns = new Turns(System::nanoTime, shared.heapBytes() / REQUEST_ROOM_SHARE / 2);
             LongReads longReads = new LongReads();
-            AtomicReference<Providing> providing = new AtomicReference<>();
+            AtomicReference<NewsSender> newsSender = new AtomicReference<>();
             every(timer, TURN_MILLIS, "passing on turns of clients that wait", turns::tick);
             // Before the replicas: each may lead as soon as it is started, while others are loaded, and is asked then.
             this.peerServer = startPeerServer(
@@ -196,7 +196,7 @@ public final class Serving implements AutoCloseable {
                             store.service(),
                             new CatalogService(config, catalog, oversight.audit()),
                             oversight.doctor().service(),
-                            new NewsService(() -> Optional.ofNullable(providing.get()), handlers),
+                            new NewsService(() -> Optional.ofNullable(newsSender.get()), handlers),
                             new ForwardService(
                                     replicas.byGroup(),
                                     AllCommands.TABLE,
@@ -213,7 +213,7 @@ public final class Serving implements AutoCloseable {
             Counters counters = new Counters(AllCommands.TABLE, oversight.audit(), oversight.tracer());
             NodeHost host = new NodeHost(config, store, limits, counters, this::router, catalog::topology);
             this.router = router(found.topology(), forward, turns, longReads, host, counters);
-            providing.set(router.providing());
+            newsSender.set(router.newsSender());
             opened((AutoCloseable) router::closeNews);
             every(timer, SAMPLE_MILLIS, "counting what was done", host::sample);
             this.mover = opened(new Mover(config.catalog().databases(), store, router, catalog.moves()));
@@ -478,12 +478,12 @@ public final class Serving implements AutoCloseable {
 
     /** Adds this node's checks: each replica lives until it fails, and is ready as {@link ReplicaReadiness} says. */
     public void checks(Health health) {
-        health.catchUpBy(timeout -> new CatchUp(store.replicas(), timer).within(timeout));
+        health.catchUpBy(timeout -> new CatchUp(router.replicas(), timer).within(timeout));
 
         health.readyWhile(
                 "providers",
-                () -> router.unprovided()
-                        .filter(_ -> System.nanoTime() - startedNanos < ReplicaReadiness.REMOTE_PATIENCE.toNanos()));
+                () -> router.unprovided(
+                        System.nanoTime() - startedNanos >= ReplicaReadiness.REMOTE_PATIENCE.toNanos()));
         replicas.listen(new NodeReplicas.Listener() {
             @Override
             public void added(io.meridian.store.Replica replica, boolean isLate) {

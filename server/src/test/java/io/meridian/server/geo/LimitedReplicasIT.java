@@ -257,7 +257,7 @@ final class LimitedReplicasIT {
     /** Waits until a node's reads are answered by one whose name matches. */
     private static void awaitProvider(LocalCluster cluster, String node, String provider) {
         Await.until(node + " uses the replica of " + provider, () -> {
-            if (cluster.node(node).router().unprovided().isPresent()) {
+            if (cluster.node(node).router().unprovided(false).isPresent()) {
                 return false;
             }
             try (Client client = cluster.client(node)) {

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
  * region, where there is such. While the provider is not, others are tried beside it, because each change of the
  * provider is a gap in the effects. Safe for any thread.
  */
-final class Providers {
-    private static final Logger LOG = LoggerFactory.getLogger(Providers.class);
+final class ProviderLink {
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderLink.class);
 
-    /** A node is given up after so many calls of {@link #tend} without a view. No clock: this node may have paused. */
+    /** A node is given up after so many calls of {@link #tend} without news. No clock: this node may have paused. */
     private static final int UNANSWERED_MAX = 3;
 
     /** A provider that shows what is older than this gives way to one that does not. */
@@ -32,9 +32,9 @@ final class Providers {
     private final Supplier<NewsRequest> requests;
     private final Reader reader;
 
-    // All are guarded by the monitor.
-    private @Nullable Link current;
-    private @Nullable Link trial;
+    // All are changed under the monitor.
+    private volatile @Nullable Stream current;
+    private @Nullable Stream trial;
     // The nodes to try next, one as soon as the other has failed; filled by tend, and when the provider is lost.
     private final List<Candidate> untried = new ArrayList<>();
     private boolean isClosed;
@@ -42,7 +42,7 @@ final class Providers {
     /** A node with a replica, and whether it is in this node's region. */
     record Candidate(String node, boolean isNear) {}
 
-    /** Told what the provider says: one call at a time, under the monitor of {@link Providers}. */
+    /** Told what the provider says: one call at a time, under the monitor of {@link ProviderLink}. */
     interface Reader {
         /** The first news of each provider is a view. Throws CorruptBytesException where it cannot be read. */
         void take(String node, News news);
@@ -52,7 +52,7 @@ final class Providers {
     }
 
     /** @param candidates in the order in which they are to be tried */
-    Providers(
+    ProviderLink(
             String group,
             Peers peers,
             Supplier<List<Candidate>> candidates,
@@ -79,15 +79,17 @@ final class Providers {
         }
     }
 
-    /** Tells the provider what is wanted now, and has it send a view. */
-    synchronized void ask() {
-        if (current != null) {
-            current.ask();
+    /** Tells the provider what is wanted now, and has it send a view. Without the monitor: the news of one group
+     * may call for a view of another. */
+    void ask() {
+        Stream stream = current;
+        if (stream != null) {
+            stream.ask();
         }
     }
 
     private void tryAll() {
-        Link kept = current;
+        Stream kept = current;
         untried.clear();
         if (kept == null || !kept.isFresh || !kept.candidate.isNear()) {
             candidates.get().stream()
@@ -99,46 +101,49 @@ final class Providers {
 
     private void tryNext() {
         if (!isClosed && trial == null && !untried.isEmpty()) {
-            Link link = new Link(untried.removeFirst());
-            trial = link;
-            link.out = peers.listen(link.candidate.node(), link);
-            link.ask();
+            Stream stream = new Stream(untried.removeFirst());
+            trial = stream;
+            stream.out = peers.listen(stream.candidate.node(), stream);
+            stream.ask();
         }
     }
 
-    /** Gives up the provider, and finds one anew. */
-    synchronized void beginAnew() {
+    /** Gives up the provider, runs the action while no news can come, and finds one anew. */
+    synchronized void beginAnew(Runnable meanwhile) {
+        untried.clear();
         if (trial != null) {
             trial.end();
         }
         if (current != null) {
             current.end();
         }
+        meanwhile.run();
     }
 
     synchronized void close() {
         isClosed = true;
-        beginAnew();
+        beginAnew(() -> {});
     }
 
-    private final class Link implements NewsStream<News> {
+    private final class Stream implements NewsStream<News> {
         final Candidate candidate;
 
-        @Nullable
-        NewsStream<NewsRequest> out;
+        volatile @Nullable NewsStream<NewsRequest> out;
 
         int unanswered;
         boolean isFresh;
         // Of a node on trial: what it says before its first view is dropped, but for the residences.
         private final News.Builder early = News.newBuilder();
 
-        Link(Candidate candidate) {
+        Stream(Candidate candidate) {
             this.candidate = candidate;
         }
 
-        void ask() {
-            if (out != null) {
-                out.send(requests.get());
+        /** Under a monitor of its own, so that no request overtakes a later one. */
+        synchronized void ask() {
+            NewsStream<NewsRequest> open = out;
+            if (open != null) {
+                open.send(requests.get());
             }
         }
 
@@ -149,9 +154,9 @@ final class Providers {
 
         @Override
         public void send(News news) {
-            synchronized (Providers.this) {
+            synchronized (ProviderLink.this) {
+                unanswered = 0;
                 if (news.hasView()) {
-                    unanswered = 0;
                     isFresh = news.getView().getStalenessMillis() <= FRESH_MILLIS;
                 }
                 if (equals(current)) {
@@ -170,7 +175,7 @@ final class Providers {
         }
 
         private void decide(News first) {
-            Link before = current;
+            Stream before = current;
             if (before != null && !before.isBeatenBy(candidate, isFresh)) {
                 end();
                 return;
@@ -206,7 +211,7 @@ final class Providers {
 
         @Override
         public void end() {
-            synchronized (Providers.this) {
+            synchronized (ProviderLink.this) {
                 boolean wasCurrent = equals(current);
                 boolean wasTrial = equals(trial);
                 current = wasCurrent ? null : current;

@@ -14,50 +14,56 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The groups of which this node has no replica, and what its clients want to hear of them. Safe for any thread. */
-final class Remotes {
+final class RemoteReplicas {
     private final Router router;
     private final long start;
     private final Wishes wishes = new Wishes();
 
     /** @param start tells this process from the node's earlier ones, as for {@link Metering} */
-    Remotes(Router router, long start) {
+    RemoteReplicas(Router router, long start) {
         this.router = router;
         this.start = start;
     }
 
-    /** Makes what stands for a group's replica at the first level; see {@link RemoteReplica#tend} for its start. */
+    /** Makes what stands for a group's replica; see {@link RemoteReplica#tend} for its start. */
     RemoteReplica make(GroupId group) {
-        return make(group, GroupLevels.BASE);
+        return make(group, GroupLevels.BASE, 0);
     }
 
-    /** The same for a group whose level is known. */
-    RemoteReplica make(GroupId group, int level) {
+    /** The same in the place of a replica that this node has had. */
+    RemoteReplica make(GroupId group, Replica before) {
+        return make(group, before.groupLevel(), before.appliedIndex());
+    }
+
+    private RemoteReplica make(GroupId group, int level, long index) {
         renewWishes();
-        NewsRequest asker = NewsRequest.newBuilder()
+        Supplier<NewsRequest> asker = () -> NewsRequest.newBuilder()
                 .setGroup(group.toString())
+                .setEpoch(Router.epochOf(group, router.topology()))
                 .setNode(router.self())
                 .setStart(start)
                 .build();
-        return new RemoteReplica(asker, level, wishes, router.peers(), () -> candidates(group), router::nanos);
+        return new RemoteReplica(asker, level, index, wishes, router.peers(), () -> candidates(group), router::nanos);
     }
 
     /** Those of this region first; each node begins with another of them, so that they share the reads. */
-    private List<Providers.Candidate> candidates(GroupId id) {
+    private List<ProviderLink.Candidate> candidates(GroupId id) {
         Topology now = router.topology();
         List<NodeId> all = now.nodes().stream().map(NodeAddress::id).toList();
         int place = all.indexOf(new NodeId(router.self()));
-        List<Providers.Candidate> near = new ArrayList<>();
-        List<Providers.Candidate> far = new ArrayList<>();
+        List<ProviderLink.Candidate> near = new ArrayList<>();
+        List<ProviderLink.Candidate> far = new ArrayList<>();
         now.findGroup(id).stream()
                 .flatMap(group -> group.nodes().stream())
                 .filter(node -> !node.name().equals(router.self()))
                 .sorted(Comparator.naturalOrder())
                 .forEach(node -> {
                     boolean isNear = now.node(node).region().name().equals(router.region());
-                    (isNear ? near : far).add(new Providers.Candidate(node.name(), isNear));
+                    (isNear ? near : far).add(new ProviderLink.Candidate(node.name(), isNear));
                 });
         Collections.rotate(near, place);
         Collections.rotate(far, place);

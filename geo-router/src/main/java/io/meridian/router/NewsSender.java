@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * This node as the provider of its replicas: tells nodes that have none what their {@link RemoteReplica} needs. Safe
  * for any thread.
  */
-public final class Providing {
+public final class NewsSender {
     /** For how long an index is waited for; the other node asks anew each second. */
     private static final long AWAITED_MILLIS = 5_000;
 
     private final Router router;
     // Walked for each entry with effects, and seldom changed.
-    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Receiver> receivers = new CopyOnWriteArrayList<>();
 
-    Providing(Router router) {
+    NewsSender(Router router) {
         this.router = router;
     }
 
@@ -45,29 +45,29 @@ public final class Providing {
      * @param viewers makes the views, for which it takes the group's shared lock
      */
     public NewsStream<NewsRequest> open(NewsStream<News> out, Executor viewers) {
-        return new Listener(out, viewers);
+        return new Receiver(out, viewers);
     }
 
     /** Passes on the effects of an entry, from the thread that applies it. */
     void take(Replica replica, List<Effect> effects) {
-        for (Listener listener : listeners) {
-            if (replica.equals(listener.replica)) {
-                listener.tell(replica, effects);
+        for (Receiver receiver : receivers) {
+            if (replica.equals(receiver.replica)) {
+                receiver.tell(replica, effects);
             }
         }
     }
 
     /** Ends the streams of a replica, which has missed effects or is about to go. */
     void missed(Replica replica) {
-        listeners.stream().filter(listener -> replica.equals(listener.replica)).forEach(Listener::end);
+        receivers.stream().filter(receiver -> replica.equals(receiver.replica)).forEach(Receiver::end);
     }
 
-    /** Has the listeners of a replica get a view soon: its leader or users have changed. */
+    /** Has the receivers of a replica get a view soon: its leader or users have changed. */
     void changed(Replica replica) {
-        listeners.stream().filter(listener -> replica.equals(listener.replica)).forEach(Listener::showSoon);
+        receivers.stream().filter(receiver -> replica.equals(receiver.replica)).forEach(Receiver::showSoon);
     }
 
-    private final class Listener implements NewsStream<NewsRequest> {
+    private final class Receiver implements NewsStream<NewsRequest> {
         private final NewsStream<News> out;
         private final Executor viewers;
         private final AtomicBoolean isViewDue = new AtomicBoolean();
@@ -86,7 +86,7 @@ public final class Providing {
         private Runnable forgetAwaited = () -> {};
         private boolean isEnded;
 
-        Listener(NewsStream<News> out, Executor viewers) {
+        Receiver(NewsStream<News> out, Executor viewers) {
             this.out = out;
             this.viewers = viewers;
         }
@@ -94,7 +94,7 @@ public final class Providing {
         @Override
         public void send(NewsRequest request) {
             Replica own = router.findRoute(request.getGroup())
-                    .filter(route -> !route.isRemote())
+                    .filter(route -> !route.isRemote() && route.epoch() >= request.getEpoch())
                     .map(GroupRoute::replica)
                     .orElse(null);
             if (own == null || !follow(own, request)) {
@@ -111,7 +111,7 @@ public final class Providing {
             }
             if (replica == null) {
                 replica = own;
-                listeners.add(this);
+                receivers.add(this);
             }
             messagesOf = Set.copyOf(request.getMessagesOfList());
             hearChangesOf(Set.copyOf(request.getChangesOfList()));
@@ -211,7 +211,7 @@ public final class Providing {
         public void end() {
             synchronized (this) {
                 isEnded = true;
-                listeners.remove(this);
+                receivers.remove(this);
                 forgetAwaited.run();
                 messagesOf = Set.of();
                 hearChangesOf(Set.of());
