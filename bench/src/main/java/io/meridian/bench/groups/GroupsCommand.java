@@ -36,13 +36,16 @@ import picocli.CommandLine.Spec;
         description = {
             "Starts a region with four groups, and writes to one, two and four of them in turns: first with a replica of each on"
                     + " all nodes, then on three. Prints the writes a second and the processor time for a write, by node and"
-                    + " by role. Takes about four minutes.",
+                    + " by role. Takes about three minutes.",
             "The status is 0, or 75 when other processes disturbed."
         })
 public final class GroupsCommand implements Callable<Integer> {
     private static final List<Integer> GROUPS = List.of(1, 2, 4);
-    /** The nodes share the machine, of which each would else take half. */
-    private static final String HEAP = "-Xms256m -Xmx1g ";
+    /**
+     * The nodes share the machine, of which each would else take half. With the JVM's second compiler they would get
+     * faster for many minutes, and whatever is measured later would look cheaper.
+     */
+    private static final String OPTIONS = "-Xms256m -Xmx1g -XX:TieredStopAtLevel=1 ";
 
     private static final int CONNECTIONS = 16;
     private static final int VALUE_BYTES = 100;
@@ -58,8 +61,8 @@ public final class GroupsCommand implements Callable<Integer> {
     @Option(names = "--rounds", description = "How many turns each number of groups gets. Default: 3.")
     private int rounds = 3;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Of writes that do not count. Default: 60.")
-    private int warmUpSeconds = 60;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Of writes that do not count. Default: 30.")
+    private int warmUpSeconds = 30;
 
     @Option(
             names = "--nodes",
@@ -143,7 +146,7 @@ public final class GroupsCommand implements Callable<Integer> {
                 List.of(RespLoad.Verb.SET), CONNECTIONS, pipeline, VALUE_BYTES, KEYS, RespLoad.Order.RANDOM);
         Costs costs;
         try (MeridianRegion region = MeridianRegion.startWithGroups(
-                nodes, GROUPS.getLast(), launcher, folder, HEAP + measuring.javaOpts())) {
+                nodes, GROUPS.getLast(), launcher, folder, OPTIONS + measuring.javaOpts())) {
             costs = measure(new GroupTrials(region, topology, shape));
         }
         // Not after a failure: the nodes' logs are there.
