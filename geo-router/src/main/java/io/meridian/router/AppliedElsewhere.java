@@ -94,7 +94,7 @@ final class AppliedElsewhere implements Waits.Wait {
     }
 
     private void lookHere(NodeAddress self, long wanted) {
-        if (isOver || !route.replica().isOf(incarnation)) {
+        if (isOver || route.isRemote() || !route.replica().isOf(incarnation)) {
             return;
         }
         if (place == Place.MEMORY || route.replica().isOnDisk(floor)) {

@@ -109,11 +109,6 @@ final class GroupRoute {
         return group.lineage().getSince() == other.lineage().getSince();
     }
 
-    /** The number of the group's epoch, by this node's topology. */
-    long epoch() {
-        return group.lineage().getEpoch().getNumber();
-    }
-
     /** Whether a node is to have a replica of the group. */
     boolean isOn(NodeId node) {
         return group.isOn(node);

@@ -94,7 +94,7 @@ public final class NewsSender {
         @Override
         public void send(NewsRequest request) {
             Replica own = router.findRoute(request.getGroup())
-                    .filter(route -> !route.isRemote() && route.epoch() >= request.getEpoch())
+                    .filter(route -> !route.isRemote() && route.replica().epoch() >= request.getEpoch())
                     .map(GroupRoute::replica)
                     .orElse(null);
             if (own == null || !follow(own, request)) {
@@ -169,10 +169,12 @@ public final class NewsSender {
                     end();
                     return;
                 }
+                NewsRequest last = asked;
                 // Before the users are read: the other node takes them for those of this index, or of a later one.
                 long index = own.appliedIndex();
                 ReplicaView.Builder view = ReplicaView.newBuilder()
-                        .setWishes(asked.getWishes())
+                        .setWishes(last.getWishes())
+                        .setAskedNanos(last.getAskedNanos())
                         .setLeader(own.leader().orElse(""))
                         .setLevel(own.groupLevel())
                         .setStalenessMillis(own.stalenessMillis())

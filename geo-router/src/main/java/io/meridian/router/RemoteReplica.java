@@ -57,6 +57,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     // As of the highest index that this node has known: a provider that is behind must not bring back a user.
     private volatile Map<Integer, DatabaseView> databases = Map.of();
     private volatile long databasesIndex;
+    private volatile boolean hasHadProvider;
     private volatile boolean isClosed;
 
     // The highest index of a write that was acknowledged to a client of this node.
@@ -76,6 +77,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
      * What is known of the provider's replica.
      *
      * @param provider empty while there is none; the rest is then what the last one has told
+     * @param heardNanos by this node's clock: the view was made no earlier
      * @param index applied there when the view was made
      */
     record Sight(
@@ -144,6 +146,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     private NewsRequest request() {
         NewsRequest request = wishes.request()
                 .mergeFrom(asker.get())
+                .setAskedNanos(nanoClock.getAsLong())
                 .setAwaitedIndex(
                         waiters.stream().mapToLong(waiter -> waiter.index).min().orElse(0))
                 .build();
@@ -207,7 +210,12 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
             // The users first: a client that waits for the index goes on by them.
             List<Integer> changedUsers = learn(news.getView().getDatabasesMap(), news.getIndex());
             sight = new Sight(
-                    node, news.getView(), nanoClock.getAsLong(), news.getIndex(), news.getIncarnation(), residences);
+                    node,
+                    news.getView(),
+                    news.getView().getAskedNanos(),
+                    news.getIndex(),
+                    news.getIncarnation(),
+                    residences);
             changedUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
             viewed(before);
             return;
@@ -249,6 +257,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
 
     private void viewed(Sight before) {
         Sight now = sight;
+        hasHadProvider = true;
         if (before.provider().isEmpty()) {
             // Nobody has told what happened since they began to watch.
             List.copyOf(watchers.keySet()).forEach(this::wake);
@@ -327,6 +336,10 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
         if (askedWishes < version) {
             link.ask();
         }
+    }
+
+    boolean hasHadProvider() {
+        return hasHadProvider;
     }
 
     Sight sight() {

@@ -36,7 +36,8 @@ final class RemoteReplicas {
 
     /** The same in the place of a replica that this node has had. */
     RemoteReplica make(GroupId group, Replica before) {
-        return make(group, before.groupLevel(), before.appliedIndex());
+        boolean isOfThisEpoch = before.epoch() == Router.epochOf(group, router.topology());
+        return make(group, before.groupLevel(), isOfThisEpoch ? before.appliedIndex() : 0);
     }
 
     private RemoteReplica make(GroupId group, int level, long index) {

@@ -40,6 +40,7 @@ public final class Router {
     private final SessionTokens tokens;
     private final RequestRoom requestRoom;
     private final Routes routes;
+    private final List<GroupRoute> remoteAtStart;
     private final Layouts layouts;
     private final RemoteReplicas remotes;
     private final NewsSender newsSender = new NewsSender(this);
@@ -158,6 +159,7 @@ public final class Router {
         this.layouts = new Layouts(this, topology);
         credentials.onChange(this::usersChanged);
         followReplicas();
+        this.remoteAtStart = routes().stream().filter(GroupRoute::isRemote).toList();
     }
 
     private void usersChanged(int database) {
@@ -176,14 +178,22 @@ public final class Router {
     }
 
     /**
-     * Why clients may not be served: a group of which this node has neither a replica nor a provider.
+     * Why clients may not be served: a group of which this node has had no replica at its start, and no provider since.
+     * A provider that is lost later does not count, nor does a new group: all nodes would be out together, for the sake
+     * of one group.
      *
      * @param isOnlyHome whether only the groups count that are at home in this region
      */
     public Optional<String> unprovided(boolean isOnlyHome) {
         return routes().stream()
-                .filter(route -> !isOnlyHome || route.homeRegion().equals(region))
-                .flatMap(route -> route.remote().flatMap(RemoteReplica::hindrance).stream())
+                .filter(route -> remoteAtStart.contains(route)
+                        && (!isOnlyHome || route.homeRegion().equals(region)))
+                .flatMap(route ->
+                        route
+                                .remote()
+                                .filter(remote -> !remote.hasHadProvider())
+                                .flatMap(RemoteReplica::hindrance)
+                                .stream())
                 .findFirst();
     }
 

@@ -235,6 +235,17 @@ final class ProvidedTest {
         assertThat(router.leaderOf("us/0")).isEmpty();
     }
 
+    /** Else all nodes without a replica would be taken out of service together, for the sake of one group. */
+    @Test
+    void onlyTheFirstProviderIsNeededToBeReady() {
+        silent.addAll(List.of("near", "far"));
+        passSeconds(5);
+
+        assertThat(provider()).isEmpty();
+        assertThat(router.unprovided(false)).isEmpty();
+        assertThat(router("here", limited, Map.of()).unprovided(false)).isPresent();
+    }
+
     @Test
     void aWaitGoesOnWithTheReplicaThatTheNodeIsGiven() {
         Client client = new Client(router);

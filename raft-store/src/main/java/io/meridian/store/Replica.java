@@ -299,8 +299,12 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     }
 
     private Role role() {
-        Role whereNotLeading = raft.seats().isToVote() ? Role.FOLLOWER : Role.LEARNER;
-        return isLeader() ? Role.LEADER : whereNotLeading;
+        return isLeader() ? Role.LEADER : raft.seats().isToVote() ? Role.FOLLOWER : Role.LEARNER;
+    }
+
+    @Override
+    public long epoch() {
+        return folder.epoch();
     }
 
     @Override

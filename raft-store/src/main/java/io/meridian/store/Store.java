@@ -291,7 +291,7 @@ public final class Store implements AutoCloseable {
         running.ifPresent(Replica::close);
         directories.release(
                 without,
-                running.filter(own -> own.members().votedBefore(failedOver)).isPresent());
+                running.map(own -> own.members().votedBefore(failedOver)).orElse(failedOver > 0));
     }
 
     /**

@@ -66,6 +66,13 @@ public interface Replica {
      */
     long incarnation();
 
+    /**
+     * The number of the epoch that the replica's log is of: a fail-over begins another, whose entries reuse indexes.
+     */
+    default long epoch() {
+        return 0;
+    }
+
     /** The level that the group is at: it runs no command, and no option, that needs a higher one. */
     int groupLevel();
 

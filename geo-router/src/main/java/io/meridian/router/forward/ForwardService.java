@@ -285,9 +285,12 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
         }
 
         private void begin(Reading reading, ReadRequest request, Replica replica) {
-            // What is newest covers every floor that is true, and waits for none that a client has invented.
-            if (request.getLinearizable()
-                    || replica.floorOf(request.getIncarnation(), request.getFloor()) > replica.appliedIndex()) {
+            boolean isBehind = replica.floorOf(request.getIncarnation(), request.getFloor()) > replica.appliedIndex();
+            if (isBehind && request.getAwaitedIndex() > 0 && !replica.isLeader()) {
+                // A provider that lags would wait for itself. The other node asks the leader instead.
+                reading.failed("it has not applied index " + request.getFloor() + " in time");
+            } else if (isBehind || request.getLinearizable()) {
+                // What is newest covers every floor that is true, and waits for none that a client has invented.
                 reading.newest();
             } else {
                 reading.here(request.getEventual() ? Consistency.EVENTUAL : Consistency.SESSION);

@@ -101,6 +101,18 @@ public final class Topology {
         return named;
     }
 
+    /** The learners that were chosen for a group in the regions in which a node is about to lose its replica. */
+    public List<NodeId> successorsIn(Group group) {
+        return record.getGroupsList().stream()
+                .filter(kept -> kept.getId().equals(group.id().toString()))
+                .flatMap(kept -> kept.getLearnersList().stream()
+                        .filter(learner -> kept.getOutgoingList().stream()
+                                .map(this::regionOf)
+                                .anyMatch(regionOf(learner)::equals)))
+                .map(NodeId::new)
+                .toList();
+    }
+
     /** How many nodes of a region have a replica of each group, unless more vote in it; empty where all have. */
     public OptionalInt replicasMax(RegionId region) {
         int max = record.getReplicasOrDefault(region.name(), 0);

@@ -493,13 +493,26 @@ public final class TopologyEdit {
         return new Topology(next.build());
     }
 
+    /** The next version without the replicas that were kept beyond a change, and are not needed any more; if any. */
+    public static Optional<Topology> released(
+            Topology resting, Predicate<Group> isSettled, BiPredicate<NodeId, Group> hasCaughtUp) {
+        TopologyRecord.Builder next = resting.record().toBuilder();
+        next.getGroupsBuilderList().stream()
+                .filter(group -> isSettled.test(resting.group(GroupId.parse(group.getId()))))
+                .forEach(group -> keepNeeded(group, resting, hasCaughtUp));
+        return next.build().equals(resting.record())
+                ? Optional.empty()
+                : Optional.of(
+                        new Topology(next.setVersion(resting.version() + 1).build()));
+    }
+
     private static GroupRecord.Builder keepNeeded(
             GroupRecord.Builder record, Topology topology, BiPredicate<NodeId, Group> hasCaughtUp) {
         Group group = topology.group(GroupId.parse(record.getId()));
         List<String> needed = record.getOutgoingList().stream()
-                .filter(outgoing -> record.getLearnersList().stream()
-                        .filter(learner -> topology.regionOf(learner).equals(topology.regionOf(outgoing)))
-                        .anyMatch(learner -> !hasCaughtUp.test(new NodeId(learner), group)))
+                .filter(outgoing -> topology.successorsIn(group).stream()
+                        .filter(learner -> topology.regionOf(learner.name()).equals(topology.regionOf(outgoing)))
+                        .anyMatch(learner -> !hasCaughtUp.test(learner, group)))
                 .toList();
         return record.clearOutgoing().addAllOutgoing(needed);
     }

@@ -126,6 +126,10 @@ final class LearnersTest {
                 superseded, _ -> true, (node, _) -> !node.equals(node(EU, 5).id()));
 
         assertThat(counts(ended, EU)).containsExactly(3, 3, 3, 3, 2);
+        assertThat(TopologyEdit.released(ended, _ -> true, (_, _) -> false)).isEmpty();
+        assertThat(counts(
+                        TopologyEdit.released(ended, _ -> true, (_, _) -> true).orElseThrow(), EU))
+                .containsExactlyInAnyOrder(3, 3, 2, 2, 2);
     }
 
     @Test

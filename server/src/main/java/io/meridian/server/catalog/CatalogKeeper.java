@@ -164,6 +164,7 @@ public final class CatalogKeeper implements AutoCloseable {
             follow();
             askWhereStale();
             complete();
+            release();
             if (config.join().isAfterLostDisk()
                     && store.replicas().stream()
                             .anyMatch(replica -> replica.members().isLockedOut())) {
@@ -308,6 +309,25 @@ public final class CatalogKeeper implements AutoCloseable {
                         .join();
             }
         }
+    }
+
+    /**
+     * Lets replicas go that a change has kept because another node was away, where this node leads the catalog's group.
+     */
+    private void release() {
+        if (hasKeptReplicas(topology())
+                && catalogReplica().filter(Replica::isLeader).isPresent()) {
+            Survey survey = survey(false);
+            if (hasKeptReplicas(survey.topology())) {
+                TopologyEdit.released(survey.topology(), survey::isSettled, survey::hasCaughtUp)
+                        .ifPresent(next -> proposeHere(next.record()).join());
+            }
+        }
+    }
+
+    private static boolean hasKeptReplicas(Topology now) {
+        return !now.record().getChange().getIsUnderWay()
+                && now.record().getGroupsList().stream().anyMatch(group -> group.getOutgoingCount() > 0);
     }
 
     /** Asks all nodes about their replicas, and learns of newer topologies; blocks some seconds at most. */

@@ -148,8 +148,9 @@ record Changes(CatalogKeeper keeper) {
     }
 
     /**
-     * Refuses to give a node of a limited region more groups than it has memory for. Only a move must keep within the
-     * limit: the nodes of a cache are always full, and must be able to take over from one that is lost.
+     * Refuses to give a node of a limited region more groups than it has memory for. A move must keep within the limit.
+     * Other changes may go a little beyond it, as the nodes of a cache are always full; much more would end the node's
+     * process.
      *
      * @param bytesMax this node's limit, which all are to have
      */
@@ -168,7 +169,7 @@ record Changes(CatalogKeeper keeper) {
                     && bytes - bytesMax > (beginsMove ? 0 : bytesMax / OVERFULL_PART)) {
                 throw new RefusedException("node " + node.id() + " would hold " + bytes + " bytes in the groups "
                         + groups.stream().map(Group::id).toList() + ", and may hold " + bytesMax
-                        + ": raise limits.maxmemory, or remove keys first");
+                        + ": first add a node, raise limits.maxmemory, or remove keys");
             }
         }
     }

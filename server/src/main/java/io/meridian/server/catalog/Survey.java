@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.catalog;
 
-import io.meridian.proto.GroupRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
@@ -115,12 +114,9 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
                 lines.add("node " + node + " catches up");
             }
         }
-        for (GroupRecord record : topology.record().getGroupsList()) {
-            Group group = topology.group(GroupId.parse(record.getId()));
-            // Also those that a change before this one has named.
-            record.getLearnersList().stream()
-                    .map(NodeId::new)
-                    .filter(node -> record.getOutgoingCount() > 0 && concerned().contains(group))
+        for (Group group : concerned()) {
+            // Also those that a change before this one has chosen.
+            topology.successorsIn(group).stream()
                     .filter(node -> mayVote(node) && !hasCaughtUp(node, group))
                     .forEach(node -> lines.add("node " + node + " catches up"));
         }

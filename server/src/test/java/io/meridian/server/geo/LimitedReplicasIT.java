@@ -11,6 +11,7 @@ import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
+import io.meridian.store.memory.MemoryRules;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -232,10 +233,56 @@ final class LimitedReplicasIT {
                     () -> later.pipeline(List.of("DEL more", "SETRANGE more 1000000 x"))
                             .getLast()
                             .startsWith("-OOM"));
+            cluster.node("us-1").store().memoryRules(MemoryRules.of(4 << 20));
+            assertThat(operator.refusal("us-1", "limit-replicas?region=us&count=all&run=4"))
+                    .contains("would hold");
+            cluster.node("us-1").store().memoryRules(MemoryRules.of(8 << 20));
             earlier.run("FLUSHALL");
             Await.until(
                     "the refusal ends with its cause",
                     () -> later.run("SETRANGE more 1000000 x").equals("1000001"));
+        }
+    }
+
+    @Test
+    void aFailOverGoesOnFromTheOnlyCopyAndAnOldVoterThatLosesItsReplicaKeepsItsLostWrites() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 2, 0, "").with(PATIENT), folder);
+                Operator operator = new Operator(cluster)) {
+            operator.carryOut("us-1", "limit-replicas?region=eu&count=1&run=1");
+            operator.carryOut("us-1", "limit-replicas?region=us&count=1&run=2");
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.pipeline(List.of("SET k kept", "WAITAOF 1 1 0")))
+                        .containsExactly("OK", "[1, 1]");
+                cluster.kill("eu-1", "eu-2");
+                assertThat(client.run("SET k lost")).isEqualTo("OK");
+            }
+            cluster.kill("us-1", "us-2");
+            cluster.start("eu-1");
+            cluster.start("eu-2");
+
+            operator.carryOut("eu-1", "fail-over?from=us&to=eu&accept-loss&run=3");
+            cluster.start("us-1");
+            cluster.start("us-2");
+
+            for (String node : List.of("us-1", "us-2")) {
+                Await.until(
+                        node + " has kept its lost write",
+                        () -> Files.isDirectory(folder.resolve(node + "/store/lost")));
+                Await.until(node + " reads what the group has", () -> reads(cluster, node, "kept"));
+            }
+            Await.until(
+                    "one of them has no replica any more",
+                    () -> group(cluster, "us/0").learners().size() == 1);
+        }
+    }
+
+    private static boolean reads(LocalCluster cluster, String node, String value) {
+        try (Client client = cluster.client(node)) {
+            return client.run("GET k").equals(value);
+        } catch (RuntimeException | AssertionError reopening) {
+            // A node whose replica is set aside starts its parts anew.
+            return false;
         }
     }
 
@@ -257,7 +304,7 @@ final class LimitedReplicasIT {
     /** Waits until a node's reads are answered by one whose name matches. */
     private static void awaitProvider(LocalCluster cluster, String node, String provider) {
         Await.until(node + " uses the replica of " + provider, () -> {
-            if (cluster.node(node).router().unprovided(false).isPresent()) {
+            if (cluster.node(node).router().leaderOf("us/0").isEmpty()) {
                 return false;
             }
             try (Client client = cluster.client(node)) {
