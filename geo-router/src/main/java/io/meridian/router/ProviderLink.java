@@ -79,8 +79,10 @@ final class ProviderLink {
         }
     }
 
-    /** Tells the provider what is wanted now, and has it send a view. Without the monitor: the news of one group
-     * may call for a view of another. */
+    /**
+     * Tells the provider what is wanted now, and has it send a view. Without the monitor: the news of one group may
+     * call for a view of another.
+     */
     void ask() {
         Stream stream = current;
         if (stream != null) {

@@ -61,16 +61,45 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     /**
      * Removes the files of a closed replica whose group goes on without it, if there are any.
      *
-     * @param isInDoubt whether they are set aside also where the group itself was not failed over
+     * @param isInDoubt whether they are kept, unread, also where the group itself was not failed over
      */
-    void release(Membership membership, boolean isInDoubt) throws StoreException {
-        if (Files.exists(of(membership)) && (isInDoubt || membership.epoch().getNumber() > 0)) {
-            ReplicaFolder folder = open(membership);
-            if (isInDoubt || folder.epoch() != membership.epoch().getNumber()) {
-                setAside(membership, folder);
-            }
+    void release(Membership membership, boolean isInDoubt) {
+        if (!Files.exists(of(membership))) {
+            return;
         }
-        delete(membership);
+        try {
+            if (membership.epoch().getNumber() > 0) {
+                ReplicaFolder folder = open(membership);
+                if (folder.epoch() < membership.epoch().getNumber()) {
+                    setAside(membership, folder);
+                    return;
+                }
+            }
+            if (isInDoubt) {
+                keep(membership, "the catalog was failed over, and may have forgotten that it voted");
+            } else {
+                delete(membership);
+            }
+        } catch (StoreException unreadable) {
+            keep(membership, String.valueOf(unreadable.getMessage()));
+        }
+    }
+
+    /** Moves files out of the way without writing any of them down as lost: the group may have applied them all. */
+    private void keep(Membership membership, String why) {
+        try {
+            Path kept = Files.createTempDirectory(
+                    Files.createDirectories(options.directory().resolve("kept")),
+                    membership.group().replace('/', '-') + "-");
+            Files.move(of(membership), kept.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
+            LOG.warn(
+                    "this node is to have no replica of group {}. Its files are in {}, not deleted ({}): remove them once the group is seen to work",
+                    membership.group(),
+                    kept,
+                    why);
+        } catch (IOException failed) {
+            LOG.warn("{} is not needed any more, but cannot be moved: {}", of(membership), failed.toString());
+        }
     }
 
     /** Deletes the files of a closed replica, if there are any; where that fails, they only take space. */

@@ -285,7 +285,7 @@ public final class Store implements AutoCloseable {
      *
      * @param failedOver the version of the topology that has last failed over the catalog: it may have forgotten voters
      */
-    public void release(Membership without, long failedOver) throws StoreException {
+    public void release(Membership without, long failedOver) {
         Optional<Replica> running = Optional.ofNullable(replicas.remove(without.group()));
         folders.remove(without.group());
         running.ifPresent(Replica::close);

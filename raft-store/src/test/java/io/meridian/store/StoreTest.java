@@ -207,6 +207,22 @@ final class StoreTest {
         }
     }
 
+    /** An operator replays what is in "lost": writes that the group has would run twice. */
+    @Test
+    void aReplicaThatGoesInDoubtIsKeptAndNothingOfItCountsAsLost() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            Store store = cluster.start("a").store();
+            cluster.leader();
+            new TestClient().run(cluster, "INCR n");
+
+            store.release(new Membership(StoreCluster.GROUP, List.of("b"), List.of()), 7);
+
+            assertThat(cluster.directoryOf("a").resolve("kept")).isNotEmptyDirectory();
+            assertThat(cluster.directoryOf("a").resolve("groups")).isEmptyDirectory();
+            assertThat(cluster.directoryOf("a").resolve("lost")).doesNotExist();
+        }
+    }
+
     /** A store of one replica that was used and closed. */
     private StoreCluster single() throws IOException, StoreException {
         StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of());
