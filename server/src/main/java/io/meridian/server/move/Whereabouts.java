@@ -15,10 +15,12 @@ import io.meridian.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Holds the layouts that this node goes by against what its replicas serve. Safe for any thread. */
-public record Whereabouts(List<Database> databases, Store store, Topology topology, Layouts layouts, Moves moves) {
+public record Whereabouts(
+        List<Database> databases, Store store, Supplier<Topology> topology, Layouts layouts, Moves moves) {
     /**
      * Why clients would be sent to a group that no longer has their keys. After a restore only the replicas know of
      * moves, and the router takes a moment to hear it from them.
@@ -56,7 +58,7 @@ public record Whereabouts(List<Database> databases, Store store, Topology topolo
     }
 
     private boolean exists(String group) {
-        return topology.findGroup(GroupId.parse(group)).isPresent();
+        return topology.get().findGroup(GroupId.parse(group)).isPresent();
     }
 
     /** The databases that are not moving. */

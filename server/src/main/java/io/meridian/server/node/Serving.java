@@ -378,7 +378,7 @@ public final class Serving implements AutoCloseable {
     }
 
     Whereabouts whereabouts() {
-        return new Whereabouts(config.catalog().databases(), store, topology(), router.layouts(), catalog.moves());
+        return new Whereabouts(config.catalog().databases(), store, this::topology, router.layouts(), catalog.moves());
     }
 
     NodeReplicas replicas() {
