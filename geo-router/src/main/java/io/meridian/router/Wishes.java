@@ -34,7 +34,7 @@ final class Wishes {
         return version;
     }
 
-    /** Drops the wishes that nobody has had for long; about once a second. The tests say who has one now. */
+    /** Drops the wishes that nobody has had for long; about once a second. The predicates tell who has one now. */
     synchronized void tend(IntPredicate hasSubscribers, IntPredicate hearsChanges) {
         age(messages, hasSubscribers);
         age(changes, hearsChanges);
@@ -45,10 +45,6 @@ final class Wishes {
         if (wishes.values().removeIf(left -> left == 0)) {
             version++;
         }
-    }
-
-    synchronized long version() {
-        return version;
     }
 
     synchronized NewsRequest.Builder request() {
