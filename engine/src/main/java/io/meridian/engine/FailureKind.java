@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The kinds of failures that Meridian itself tells apart, each with the words that its line begins with.
  *
- * <p>The line is all that there is of a failure on the wire and in a snapshot, so the kind is read from it. A script
- * may answer any line, and so a failure of any kind.
+ * <p>The kind is read from the line, as clients read it. A script may answer any line: see {@link
+ * Reply.Failure#ofScript}.
  */
 public enum FailureKind {
     /** A key holds another type of value than the command is for. */
@@ -75,6 +75,14 @@ public enum FailureKind {
                     REPLY_TOO_LARGE,
                     NO_SUCH_COMMAND,
                     OTHER -> false;
+        };
+    }
+
+    /** Whether it tells how the cluster is, rather than what is wrong with a command. */
+    boolean isOfTheCluster() {
+        return switch (this) {
+            case APPLIED, UNKNOWN, CLUSTERDOWN, LOADING, TRYAGAIN, MISCONF, BUSY -> true;
+            case WRONGTYPE, OOM, CROSSREGION, REQUEST_TOO_LARGE, REPLY_TOO_LARGE, NO_SUCH_COMMAND, OTHER -> false;
         };
     }
 

@@ -60,12 +60,23 @@ public sealed interface Reply extends Response {
     /**
      * A whole error line, its code first: {@code "ERR syntax error"}; without line breaks. It may repeat bytes that are
      * no text. Meridian itself tells errors apart by their {@link #kind}.
+     *
+     * @param isLookAlike whether it is a script's own, with a code by which the cluster tells of its state
      */
-    record Failure(Bytes bytes) implements Reply {
+    record Failure(Bytes bytes, boolean isLookAlike) implements Reply {
         private static final System.Logger LOG = System.getLogger(Reply.class.getName());
 
         public Failure(String line) {
             this(Bytes.of(line));
+        }
+
+        public Failure(Bytes line) {
+            this(line, false);
+        }
+
+        /** An error that a script has worded. The script has run, so this never says that it may be sent again. */
+        public static Failure ofScript(Bytes line) {
+            return new Failure(line, FailureKind.of(line).isOfTheCluster());
         }
 
         /**
@@ -80,7 +91,7 @@ public sealed interface Reply extends Response {
         }
 
         public FailureKind kind() {
-            return FailureKind.of(bytes);
+            return isLookAlike ? FailureKind.OTHER : FailureKind.of(bytes);
         }
 
         /** What the line says behind the beginning of its kind. */

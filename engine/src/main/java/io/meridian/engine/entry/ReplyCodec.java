@@ -18,6 +18,7 @@ import java.util.List;
  *       | 12 bits:i64 (real) | 13 | 14 (false, true) | 15 format:bytes content:bytes | 16 (streams, as 8)
  *       | 17 digits:bytes (decimal)
  *       | 18 reply reply (for RESP2, for RESP3)
+ *       | 19 line:bytes (a script's error that looks like the cluster's)
  * </pre>
  */
 public final class ReplyCodec {
@@ -45,6 +46,7 @@ public final class ReplyCodec {
     private static final int STREAMS = 16;
     private static final int DECIMAL = 17;
     private static final int BY_PROTOCOL = 18;
+    private static final int LOOK_ALIKE = 19;
 
     private ReplyCodec() {}
 
@@ -116,7 +118,7 @@ public final class ReplyCodec {
                     tagged(out, STATUS, Bytes.of(status.text()));
                 }
             }
-            case Reply.Failure failure -> tagged(out, FAILURE, failure.bytes());
+            case Reply.Failure failure -> tagged(out, failure.isLookAlike() ? LOOK_ALIKE : FAILURE, failure.bytes());
             case Reply.Int number -> {
                 out.u8(INT);
                 out.varint((number.value() << 1) ^ (number.value() >> 63));
@@ -170,6 +172,7 @@ public final class ReplyCodec {
             case OK -> Reply.OK;
             case STATUS -> new Reply.Status(in.bytes().toString());
             case FAILURE -> new Reply.Failure(in.bytes());
+            case LOOK_ALIKE -> new Reply.Failure(in.bytes(), true);
             case INT -> {
                 long zigzag = in.varint();
                 yield Reply.Int.of((zigzag >>> 1) ^ -(zigzag & 1));

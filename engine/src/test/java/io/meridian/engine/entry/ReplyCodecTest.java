@@ -23,6 +23,7 @@ class ReplyCodecTest {
             Reply.PONG,
             new Reply.Failure("ERR grüße"),
             new Reply.Failure(Bytes.of(new byte[] {'x', -1})),
+            Reply.Failure.ofScript(Bytes.of("BUSY locked")),
             Reply.ZERO,
             Reply.ONE,
             new Reply.Int(-1),

@@ -149,7 +149,7 @@ final class LuaReplies {
     /** Looks for the fields that make a table another reply than an array, in Redis' order. */
     private Reply ofTable(LuaTable table, boolean isResp3, int depth) {
         if (table.get(ERR) instanceof LuaString line) {
-            return new Reply.Failure(Errors.quoting("", paid(line), ""));
+            return Reply.Failure.ofScript(Errors.quoting("", paid(line), ""));
         }
         if (table.get(OK) instanceof LuaString text) {
             Bytes said = paid(text).beforeZero();

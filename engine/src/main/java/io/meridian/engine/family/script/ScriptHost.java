@@ -232,7 +232,7 @@ final class ScriptHost {
         String where = uncaught.chunk().isEmpty() || name.isEmpty()
                 ? ""
                 : " script: " + name + ", on @" + uncaught.chunk() + ":" + uncaught.line() + ".";
-        return new Reply.Failure(Errors.quoting("", said, where));
+        return Reply.Failure.ofScript(Errors.quoting("", said, where));
     }
 
     /** Whether this host must not be used again. */
