@@ -168,19 +168,22 @@ final class MessageGate {
 
     private void await(int database, Residence residence, Layout.Fence fence, List<Runnable> waits) {
         Replica source = replicas.apply(fence.group()).orElse(null);
-        if (source == null || source.floorOf(fence.incarnation(), fence.index()) <= source.appliedIndex()) {
+        if (source == null) {
             return;
         }
+        long index = source.floorOf(fence.incarnation(), fence.index());
         // One that has stopped is not waited for: its subscribers were disconnected then. One that is starting is.
         if (source.stoppage().isPresent()) {
-            overtake(database, fence);
+            if (index > source.appliedIndex()) {
+                overtake(database, fence);
+            }
             return;
         }
+        // Even where the index shows as applied: the messages of that very entry may not have been told yet.
         Held waiting = heldOf(database, residence);
         waiting.awaited.add(fence);
         waits.add(() -> {
-            var _ = source.whenApplied(
-                    fence.index(), patienceMillis, isApplied -> ended(database, waiting, fence, isApplied));
+            var _ = source.whenApplied(index, patienceMillis, isApplied -> ended(database, waiting, fence, isApplied));
         });
     }
 

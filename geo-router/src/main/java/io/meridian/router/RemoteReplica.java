@@ -7,6 +7,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Effects;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -58,11 +58,10 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     private volatile Map<Integer, DatabaseView> databases = Map.of();
     private volatile long databasesIndex;
     private volatile boolean hasHadProvider;
-    private volatile boolean isClosed;
 
     // The highest index of a write that was acknowledged to a client of this node.
     private final AtomicLong acknowledged = new AtomicLong();
-    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final AppliedWaiters waiters = new AppliedWaiters();
     private final Map<Name, Set<Watcher>> watchers = new ConcurrentHashMap<>();
     private final Set<Hearer> hearers = ConcurrentHashMap.newKeySet();
     // The wishes and the index that the provider was last asked for.
@@ -89,18 +88,6 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
             Map<Integer, Residence> residences) {}
 
     /** The same action may wait twice: so these are no records. */
-    private static final class Waiter {
-        final long index;
-        final long endNanos;
-        final Consumer<Boolean> action;
-
-        Waiter(long index, long endNanos, Consumer<Boolean> action) {
-            this.index = index;
-            this.endNanos = endNanos;
-            this.action = action;
-        }
-    }
-
     private static final class Watcher {
         final Runnable action;
 
@@ -144,11 +131,11 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     }
 
     private NewsRequest request() {
+        long awaited = waiters.lowest();
         NewsRequest request = wishes.request()
                 .mergeFrom(asker.get())
                 .setAskedNanos(nanoClock.getAsLong())
-                .setAwaitedIndex(
-                        waiters.stream().mapToLong(waiter -> waiter.index).min().orElse(0))
+                .setAwaitedIndex(awaited == Long.MAX_VALUE ? 0 : awaited)
                 .build();
         askedWishes = request.getWishes();
         askedIndex = request.getAwaitedIndex();
@@ -158,16 +145,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     /** Looks after the provider, and ends waits whose time is over; about once a second. */
     void tend() {
         link.tend();
-        long now = nanoClock.getAsLong();
-        giveUp(waiter -> now - waiter.endNanos >= 0);
-    }
-
-    private void giveUp(Predicate<Waiter> those) {
-        for (Waiter waiter : List.copyOf(waiters)) {
-            if (those.test(waiter) && waiters.remove(waiter)) {
-                waiter.action.accept(false);
-            }
-        }
+        waiters.giveUpOverdue(nanoClock.getAsLong());
     }
 
     /** Forgets what was told, because the group was failed over: other entries get those indexes. */
@@ -186,9 +164,8 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
 
     /** Gives up the provider and all waits. */
     void close() {
-        isClosed = true;
         link.close();
-        giveUp(_ -> true);
+        waiters.close();
     }
 
     @Override
@@ -267,21 +244,18 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
             leaderChanged.run();
         }
         hearers.forEach(this::answer);
-        boolean isAnyOver = false;
-        for (Waiter waiter : waiters) {
-            isAnyOver |= answer(waiter);
-        }
-        if (isAnyOver && !waiters.isEmpty()) {
+        boolean isAnyOver = waiters.lowest() <= now.index();
+        answerWaiters();
+        if (isAnyOver && waiters.size() > 0) {
             link.ask();
         }
     }
 
-    private boolean answer(Waiter waiter) {
-        boolean isOver = isLive() && waiter.index <= appliedIndex() && waiters.remove(waiter);
-        if (isOver) {
-            waiter.action.accept(true);
+    private void answerWaiters() {
+        Sight now = sight;
+        if (!now.provider().isEmpty()) {
+            waiters.reached(now.index());
         }
-        return isOver;
     }
 
     private void answer(Hearer hearer) {
@@ -487,16 +461,14 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
 
     @Override
     public Runnable whenApplied(long index, long timeoutMillis, Consumer<Boolean> action) {
-        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), Long.MAX_VALUE / 2);
-        Waiter waiter = new Waiter(index, nanoClock.getAsLong() + nanos, action);
-        waiters.add(waiter);
+        Runnable forget = waiters.add(index, nanoClock.getAsLong(), timeoutMillis, action);
         long asked = askedIndex;
-        if (isClosed) {
-            giveUp(_ -> true);
-        } else if (!answer(waiter) && (index < asked || asked <= appliedIndex())) {
+        boolean isOver = isLive() && index <= appliedIndex();
+        answerWaiters();
+        if (!isOver && (index < asked || asked <= appliedIndex())) {
             link.ask();
         }
-        return () -> waiters.remove(waiter);
+        return forget;
     }
 
     /** For one listener. The interest is not asked: the {@link Wishes} decide which effects come. */

@@ -4,6 +4,7 @@ package io.meridian.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Effect;
 import io.meridian.engine.keyspace.KeyEvent;
@@ -11,6 +12,7 @@ import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.ManualTime;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +65,25 @@ final class MessageGateTest {
         assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "a"));
         gate.take("eu/0", List.of(message(0, "c")), residences);
         assertThat(heard).containsExactly(message(0, "b"), message(0, "c"));
+    }
+
+    /** A replica shows the index of an entry a moment before it tells the entry's effects. */
+    @Test
+    void aMessageInTheEntryOfTheFenceComesFirst() throws InterruptedException {
+        Replica aboutToTell = (Replica) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Replica.class},
+                (_, method, arguments) -> method.getName().equals("appliedIndex")
+                        ? old.appliedIndex() + 1
+                        : method.invoke(old, arguments));
+        MessageGate ahead = new MessageGate(_ -> Optional.of(aboutToTell), heard::addAll, _ -> {}, 60_000);
+
+        ahead.take("eu/0", List.of(message(0, "new")), residences);
+        ahead.take("us/0", List.of(message(0, "old")), Map.of());
+        old.applyOne();
+
+        assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "old"));
+        assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo(message(0, "new"));
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.keyspace.Effects;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -140,6 +141,7 @@ final class Applier extends StateMachineAdapter {
                 continue;
             }
             Effects.Taken effects;
+            waiters.applies(entries.getIndex());
             try {
                 effects = apply(entries.getIndex(), entries.getData(), proposal);
             } catch (Throwable broken) { // Whatever it is, it must not be taken for an applied entry.
@@ -150,7 +152,7 @@ final class Applier extends StateMachineAdapter {
             }
             // Before the writers have their answers: a listener may still keep an old value of a changed key.
             effectListeners.tell(effects);
-            waiters.reached(entries.getIndex());
+            waiters.told(entries.getIndex());
             if (proposal != null) {
                 proposal.applied();
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.entry.AppliedWaiters;
 import java.util.function.Consumer;
 
 /** How far one replica has applied the log, and who waits for more. Safe for any thread. */
@@ -30,7 +31,7 @@ final class Progress {
 
     /** See {@link Replica#whenApplied}. */
     Runnable whenApplied(long index, long timeoutMillis, Consumer<Boolean> action) {
-        if (appliedIndex() >= index) {
+        if (waiters.isReached(index, appliedIndex())) {
             action.accept(true);
             return () -> {};
         }

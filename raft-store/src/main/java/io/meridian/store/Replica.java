@@ -7,6 +7,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.keyspace.CatalogDocument;
@@ -49,7 +50,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     private final Freshness freshness;
     private final GroupClock clock;
     private final AppliedState state;
-    private final EffectListeners effectListeners;
+    private final EffectListeners effectListeners = new EffectListeners();
     private final Applier applier;
     private final RaftMember raft;
     private final Progress progress;
@@ -83,7 +84,6 @@ public final class Replica implements io.meridian.engine.entry.Replica {
                 new SnapshotFiles(group(), store.background(), store.disk(), counters, store.room()::isFor);
         AppliedWaiters waiters = new AppliedWaiters();
         this.state = new AppliedState(group(), store.commands(), clock);
-        this.effectListeners = new EffectListeners();
         this.freshness = new Freshness(effectListeners::begin);
         state.watch(effectListeners.names());
         this.applier = new Applier(group(), store.commands(), state, counters, files, waiters, effectListeners);

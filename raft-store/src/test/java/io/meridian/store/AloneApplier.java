@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.time.GroupClock;

@@ -154,7 +154,8 @@ public interface Replica {
 
     /**
      * Tells the action once whether the index was applied in time: true at once on this thread, or later on the
-     * applier's, so it must not take long; false on any.
+     * applier's, so it must not take long; false on any. By true, the entry's effects have been told, which {@link
+     * #appliedIndex} does not promise.
      *
      * @param timeoutMillis from 0 on; false comes a moment later than that, so a caller that must be exact has a timer
      *     too

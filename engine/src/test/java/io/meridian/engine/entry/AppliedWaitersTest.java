@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store;
+package io.meridian.engine.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,6 +39,21 @@ class AppliedWaitersTest {
         waiters.reached(5);
         assertThat(ran).containsExactly("two", "three", "three too");
         assertThat(waiters.size()).isZero();
+    }
+
+    @Test
+    void anEntryIsNotReachedBeforeItsEffectsAreTold() {
+        var _ = add(2, "two");
+        var _ = add(3, "three");
+
+        waiters.applies(3);
+        waiters.reached(3);
+        assertThat(ran).containsExactly("two");
+        assertThat(waiters.isReached(3, 3)).isFalse();
+
+        waiters.told(3);
+        assertThat(ran).containsExactly("two", "three");
+        assertThat(waiters.isReached(3, 3)).isTrue();
     }
 
     @Test

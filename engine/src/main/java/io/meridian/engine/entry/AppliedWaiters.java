@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store;
+package io.meridian.engine.entry;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Actions that wait for an index to be applied. Safe for any thread; the lock is held for logarithmic time. */
-final class AppliedWaiters {
+public final class AppliedWaiters {
+    private static final System.Logger LOG = System.getLogger(AppliedWaiters.class.getName());
+
     /** The longest wait, in ns: the difference of any two deadlines cannot overflow. */
     private static final long WAIT_MAX = Long.MAX_VALUE / 2;
 
@@ -38,6 +40,8 @@ final class AppliedWaiters {
     private volatile boolean isClosed;
     // The lowest index waited for, which the applier reads after each entry, without the lock.
     private volatile long lowest = Long.MAX_VALUE;
+    // The entry that is being applied, until its effects are told.
+    private volatile long untold = Long.MAX_VALUE;
 
     /**
      * Adds an action. The caller then looks at the applied index again, and calls {@link #reached} if it has passed
@@ -48,7 +52,7 @@ final class AppliedWaiters {
      * @param action is told true once the index is applied, or false when that took longer
      * @return forgets the action
      */
-    Runnable add(long index, long now, long timeoutMillis, Consumer<Boolean> action) {
+    public Runnable add(long index, long now, long timeoutMillis, Consumer<Boolean> action) {
         long deadlineNanos = now + Math.min(TimeUnit.MILLISECONDS.toNanos(timeoutMillis), WAIT_MAX);
         Waiter waiter;
         lock.lock();
@@ -67,7 +71,7 @@ final class AppliedWaiters {
     }
 
     /** Tells all actions that their index was not applied, later ones at once: nobody looks at deadlines any more. */
-    void close() {
+    public void close() {
         isClosed = true;
         giveUp(_ -> true);
     }
@@ -94,15 +98,36 @@ final class AppliedWaiters {
         lowest = byIndex.isEmpty() ? Long.MAX_VALUE : byIndex.first().index;
     }
 
+    /** The lowest index that is waited for; {@link Long#MAX_VALUE} where nobody waits. */
+    public long lowest() {
+        return lowest;
+    }
+
+    /** Notes that an entry is about to be applied: until {@link #told}, it is not reached, whoever says so. */
+    public void applies(long index) {
+        untold = index;
+    }
+
+    /** Notes that the effects of that entry are told, and runs the actions that waited for it. */
+    public void told(long index) {
+        untold = Long.MAX_VALUE;
+        reached(index);
+    }
+
+    /** Whether an index is applied, with its effects told, by the applied index as it was just read. */
+    public boolean isReached(long index, long applied) {
+        return index <= applied && index < untold;
+    }
+
     /** Runs, on this thread, the actions that waited for an index up to this one, in the order of the indexes. */
-    void reached(long applied) {
+    public void reached(long applied) {
         if (applied < lowest) {
             return;
         }
         List<Waiter> due = new ArrayList<>();
         lock.lock();
         try {
-            while (!byIndex.isEmpty() && byIndex.first().index <= applied) {
+            while (!byIndex.isEmpty() && isReached(byIndex.first().index, applied)) {
                 Waiter first = byIndex.removeFirst();
                 byDeadline.remove(first);
                 due.add(first);
@@ -115,7 +140,14 @@ final class AppliedWaiters {
     }
 
     private static void tell(List<Waiter> due, boolean isApplied) {
-        due.forEach(waiter -> Callbacks.run(() -> waiter.action.accept(isApplied)));
+        for (Waiter waiter : due) {
+            try {
+                waiter.action.accept(isApplied);
+            } catch (RuntimeException | Error broken) {
+                // It must not keep the next from running, or end the applier's thread.
+                LOG.log(System.Logger.Level.ERROR, "an action that waited for an index failed", broken);
+            }
+        }
     }
 
     /**
@@ -123,7 +155,7 @@ final class AppliedWaiters {
      *
      * @param now by {@link System#nanoTime}
      */
-    void giveUpOverdue(long now) {
+    public void giveUpOverdue(long now) {
         giveUp(waiter -> now - waiter.deadlineNanos > 0);
     }
 
@@ -148,7 +180,7 @@ final class AppliedWaiters {
     }
 
     /** How many actions wait. */
-    int size() {
+    public int size() {
         lock.lock();
         try {
             return byDeadline.size();
