@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.topology.Consistency;
@@ -150,6 +151,25 @@ final class AwaitedRead {
             dropAsTooEarly();
         }
         reads.answered();
+    }
+
+    /**
+     * Holds back another node's answer to WATCH until this one shows no less to anybody. A pool may watch on one
+     * connection and read on another: an older value would pass for the watched one, and an update be lost.
+     */
+    private void finishOnceShownHere(Answer given, Replica.Shown shown) {
+        Replica own = route.replica();
+        long index = own.floorOf(shown.incarnation(), shown.index());
+        route.remote().ifPresent(remote -> remote.acknowledged(index));
+        if (!own.isServing() || index <= own.appliedIndex()) {
+            finish(given);
+            return;
+        }
+        leader.end();
+        cancel(patience);
+        cancel(settled);
+        stopWaiting();
+        wait = new AppliedWait(lane, route, index, router.requestTimeoutMillis(), () -> finish(given));
     }
 
     /** Drops an answer that shows less than a read before this one may be shown; the read then begins anew. */
@@ -326,7 +346,12 @@ final class AwaitedRead {
                             route.name(), node(), true, sentNanos, System.nanoTime(), shown.index(), Optional.empty()));
                 }
                 String region = router.regionOf(node(), route);
-                finish(new Answer(reply, region, node(), shown, floor));
+                Answer given = new Answer(reply, region, node(), shown, floor);
+                if (!isHere && wanted.command().has(Flag.WATCHES)) {
+                    finishOnceShownHere(given, shown);
+                } else {
+                    finish(given);
+                }
             }
         }
     }

@@ -146,6 +146,24 @@ final class Reads {
                 () -> queued.line(router.exec(), router.commands())));
     }
 
+    /** The versions of keys that are to be watched; null where a {@code session} read could not be answered now. */
+    @Nullable
+    Reply versionsHere(GroupRoute from, Args watch) {
+        // The versions of a replica below the floor would make EXEC fail for the session's own writes.
+        if (!canReadHere(from, Consistency.SESSION)) {
+            return null;
+        }
+        Replica replica = from.replica();
+        int number = session.client().selected();
+        Reply versions =
+                new Asking().askShortly(replica, session.databaseId(), number, Versions.of(watch), Consistency.SESSION);
+        if (versions != null) {
+            // What is read from now on must not be older than what is watched: else EXEC would take it for unchanged.
+            var _ = saw(from, replica);
+        }
+        return versions;
+    }
+
     /** Takes the look at the versions of keys that are to be watched, where this node cannot tell them at once. */
     void take(Spec watch, Args line, GroupRoute from, ReplySink sink) {
         begin(new AwaitedRead.Wanted(
@@ -396,7 +414,7 @@ final class Reads {
      * Notes that the session was shown this node's replica as it is now: raises the floor to its visible index, and
      * gives that.
      */
-    long saw(GroupRoute from, Replica replica) {
+    private long saw(GroupRoute from, Replica replica) {
         long index = replica.visibleIndex();
         floors().shownHere(from, replica.incarnation(), index);
         return index;

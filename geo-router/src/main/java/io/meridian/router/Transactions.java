@@ -14,9 +14,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandCodec;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
-import io.meridian.router.topology.Consistency;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -342,17 +340,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         words.addAll(added);
         Args line = Args.of(words);
         GroupRoute home = login.home();
-        // The versions of a replica below the floor would make EXEC fail for the session's own writes.
-        if (reads.canReadHere(home, Consistency.SESSION)) {
-            Replica replica = home.replica();
-            Reply versions =
-                    replica.read(login.databaseId(), number, Versions.of(line).answering());
-            if (replica.isServing()) {
-                // What is read from now on must not be older than what is watched: else EXEC would take it for
-                // unchanged.
-                var _ = reads.saw(home, replica);
-                return note(versions, line, number, into);
-            }
+        Reply here = reads.versionsHere(home, line);
+        if (here != null) {
+            return note(here, line, number, into);
         }
         into.comingBytes = memory - into.memory();
         CompletableFuture<Reply> later = new CompletableFuture<>();
