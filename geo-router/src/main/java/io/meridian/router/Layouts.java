@@ -156,7 +156,10 @@ public final class Layouts {
             one.newest = heard;
         }
         RoutedLayout before = one.now;
-        if (before != null && before.layout().generation() == one.newest.generation()) {
+        // A group's name may be used again, so the same layout may come to mean other routes.
+        if (before != null
+                && before.layout().generation() == one.newest.generation()
+                && router.routes().containsAll(before.routes())) {
             return;
         }
         List<String> groups = one.newest.groups();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** A node's routes: makes one for each group, and gives it the replica that it is to go by. Safe for any thread. */
 final class Routes {
@@ -72,7 +73,7 @@ final class Routes {
         List<GroupRoute> next = new ArrayList<>();
         for (Group group : topology.groups()) {
             Optional<GroupRoute> known = find(group.id().toString()).filter(route -> route.isOf(group));
-            Replica own = replicas.get(group.id().toString());
+            Replica own = ownOf(group);
             if (!group.isOn(self)) {
                 GroupRoute route =
                         known.orElseGet(() -> newRoute(group, router.remotes().make(group.id())));
@@ -94,6 +95,16 @@ final class Routes {
         byName.values().retainAll(next);
         all = List.copyOf(next);
         router.layouts().learn(topology);
+    }
+
+    /** This node's replica; not that of an earlier group of the same name, which the store is about to drop. */
+    private @Nullable Replica ownOf(Group group) {
+        String name = group.id().toString();
+        Replica own = replicas.get(name);
+        boolean isEarlier = find(name)
+                .filter(route -> !route.isOf(group) && route.replica().equals(own))
+                .isPresent();
+        return isEarlier ? null : own;
     }
 
     private GroupRoute newRoute(Group group, Replica replica) {

@@ -365,6 +365,38 @@ final class ProvidedTest {
         assertThat(client.heard).hasSize(2);
     }
 
+    /** A node that was cut off learns in one step that a group was removed, and that another has its name. */
+    @Test
+    void aDatabaseGoesByTheNewReplicaOfAGroupWhoseNameWasUsedBefore() {
+        EngineReplica earlier = giveReplica(1);
+        TopologyRecord.Builder record = whole.record().toBuilder();
+        record.getGroupsBuilder(0).getLineageBuilder().setSince(9);
+
+        router.topology(new Topology(record.build()));
+        router.followReplicas();
+        assertThat(router.replicas()).doesNotContain(earlier);
+        EngineReplica later = new EngineReplica("us/0", "here", time.loop());
+        own.put("us/0", later);
+        router.followReplicas();
+
+        assertThat(new Client(router).session.home().replica()).isSameAs(later);
+    }
+
+    @Test
+    void aWatchThatTheLeaderHasAnsweredIsAwaitedAtTheProviderByOtherClients() {
+        new Client(router).send("WATCH k");
+        reads.getFirst().completion().failed("is behind");
+        time.settle();
+        assertThat(reads.getLast().node()).isEqualTo("far");
+        reads.getLast()
+                .completion()
+                .done(new Reply.Array(List.of(Reply.ONE)), new Replica.Shown(EngineReplica.INCARNATION, 8, true, 0));
+        time.settle();
+
+        assertThat(router.routes().getFirst().remote().orElseThrow().awaitedIndex())
+                .isEqualTo(8);
+    }
+
     private EngineReplica giveReplica(int entries) {
         EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
         for (int i = 0; i < entries; i++) {
