@@ -3,12 +3,8 @@ package io.meridian.router;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Clients;
-import io.meridian.engine.command.Command;
-import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Observed;
 import io.meridian.engine.command.Session;
@@ -20,15 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's requests, in order: finds for each command where it runs, and keeps what the session was promised.
+ * One client's requests, in order: holds the parts of its session, and is their face to the frontend. {@link Dispatch}
+ * finds for each command where it runs.
  *
  * <p>Everything happens on the lane's thread. Commands are taken one at a time by {@link #execute}; their replies come
  * in any order, each to its own sink.
  */
 public final class RouterSession implements Session {
-    /** The pause before a command is offered again that came before this node knew its user. */
-    private static final long EARLY_MILLIS = 50;
-
     private final Router router;
     private final Lane lane;
     private final Connection connection;
@@ -44,15 +38,10 @@ public final class RouterSession implements Session {
     private final Order order;
     private final BlockedCommands blocked;
     private final Writes writes;
-    private final Locals locals;
+    private final Dispatch dispatch;
     private final TakenCommands taken;
     private final ClientQuota quota;
     private boolean stalled;
-    // Whether the command offered last was not taken because clients are paused, or it is not its turn.
-    private boolean isPutOff;
-    // Whether the command taken last may change something.
-    private boolean writing;
-    private long turn = -1;
 
     RouterSession(Router router, Lane lane, Frontend frontend, Connection connection) {
         this.router = router;
@@ -73,7 +62,13 @@ public final class RouterSession implements Session {
         this.writes = new Writes(this, router, lane, row, order, promises, tracking, waits);
         this.transactions = new Transactions(
                 this, row, login, order, reads, writes, taken, router.commands(), router.queueBytesMax());
-        this.locals = new Locals(this, router, lane, row, order, writes, transactions);
+        Locals locals = new Locals(this, router, lane, row, order, writes, transactions);
+        this.dispatch = new Dispatch(
+                this,
+                router,
+                lane,
+                new Dispatch.Gates(login, quota, order, routing),
+                new Dispatch.Takers(reads, writes, blocked, locals, transactions));
         // Over HTTP nobody comes in without a token.
         admit(frontend == Frontend.RESP ? router.credentials().anonymous() : Optional.empty());
         router.sessions().opened(this);
@@ -103,7 +98,7 @@ public final class RouterSession implements Session {
      * {@link Connection#resume}
      */
     public boolean execute(Args line, ReplySink to) {
-        boolean isTaken = offer(line, to);
+        boolean isTaken = dispatch.offer(line, to);
         taken.offerEnded();
         if (isTaken) {
             quota.taken();
@@ -119,130 +114,6 @@ public final class RouterSession implements Session {
         boolean isBehind = order.takesNone() || blocked.isAny() || (waits.isAny() && order.owed() > 0);
         stalled |= isBehind;
         return isBehind;
-    }
-
-    private boolean offer(Args line, ReplySink to) {
-        if (order.takesNone() || blocked.isAny()) {
-            return stall();
-        }
-        if (turn != lane.turn()) {
-            turn = lane.turn();
-            row.used();
-        }
-        writing = false;
-        isPutOff = false;
-        ReplySink refusals = to;
-        try {
-            Command command = router.commands().require(line);
-            if (login.isTooEarly(command)) {
-                lane.schedule(this::resumeIfStalled, EARLY_MILLIS);
-                return stall();
-            }
-            ReplySink sink = taken.measured(command.spec(), line, to);
-            row.ran(command.spec().name());
-            login.check(command, line);
-            Args args = login.prepared(command, line);
-            subscriptions.check(command.spec());
-            if (router.sessions().rules().pauses().isAny() && isPaused(command)) {
-                return putOff();
-            }
-            if (quota.mustWait(command.spec(), line)) {
-                return putOff();
-            }
-            if (transactions.isOpen() && !command.spec().has(Flag.RUNS_IN_MULTI)) {
-                return queue(command, args, sink);
-            }
-            sink = taken.watched(command.spec(), line, sink);
-            refusals = sink;
-            Routing.Way way = routing.isPlain() ? Routing.Way.ONE : routing.wayOf(command, args, transactions);
-            if (way == Routing.Way.HELD || way == Routing.Way.LATER) {
-                return way == Routing.Way.HELD ? putOff() : stall();
-            }
-            tracking.begins(command, args, transactions);
-            if (way == Routing.Way.SEVERAL) {
-                return scatter(new Scatter(this, order, reads, command, args.retained(), sink));
-            }
-            if (command.spec().has(Flag.BLOCKING)) {
-                Args kept = args.retained();
-                Optional<Blocking> blocking = command.waits(kept);
-                if (blocking.isPresent()) {
-                    return block(command, kept, blocking.get(), sink);
-                }
-            }
-            return run(command, args, sink);
-        } catch (CommandException refused) {
-            refuse(line, refused.reply(), refusals);
-            return true;
-        }
-    }
-
-    private boolean scatter(Scatter parts) {
-        boolean isTaken = parts.begin();
-        if (isTaken) {
-            writing = parts.isWrite();
-            tracked();
-        }
-        return isTaken;
-    }
-
-    private boolean block(Command command, Args args, Blocking blocking, ReplySink sink) {
-        if (order.owed() > 0) {
-            return stall();
-        }
-        blocked.take(command, args, blocking, sink);
-        writing = command instanceof Command.Write;
-        tracked();
-        return true;
-    }
-
-    /** Takes a command to where it runs; false when it has to wait for those before it, or for room. */
-    private boolean run(Command command, Args args, ReplySink sink) {
-        Order.Start start = order.startOf(command, args);
-        if (start == Order.Start.LATER) {
-            return stall();
-        }
-        boolean isTaken =
-                switch (command) {
-                    case Command.Local local -> {
-                        boolean isRun = locals.take(local, args, sink);
-                        // An EXEC starts when all before it is answered: a write under way is its own.
-                        writing = Transactions.isEnd(local) && order.isWriting();
-                        yield isRun;
-                    }
-                    case Command.Read read when start == Order.Start.WITH_THE_WRITE -> writes.join(read, args, sink);
-                    case Command.Read read -> reads.take(read, args, home(), sink) || stall();
-                    case Command.Write write -> {
-                        writing = writes.take(write, args, sink);
-                        yield writing;
-                    }
-                };
-        if (isTaken) {
-            if (!(command instanceof Command.Local)) {
-                taken.note(command, args, row.selected());
-            }
-            tracked();
-        }
-        return isTaken;
-    }
-
-    private void refuse(Args line, Reply.Failure refusal, ReplySink sink) {
-        Optional<Command> command = router.commands().find(line);
-        if (command.filter(Transactions::isEnd).isPresent()) {
-            // multi.c, execCommandAbort: an EXEC that is refused ends the transaction.
-            transactions.reset();
-        } else {
-            transactions.spoil();
-        }
-        row.transaction(transactions);
-        tracked();
-        router.counters().refused(command, refusal);
-        sink.reply(refusal);
-    }
-
-    /** Whether a client of this database has paused such commands (CLIENT PAUSE). */
-    private boolean isPaused(Command command) {
-        boolean isWrite = command instanceof Command.Write || (Transactions.isEnd(command) && transactions.hasWrites());
-        return login.isAuthenticated() && router.sessions().rules().pauses().holds(databaseId(), isWrite);
     }
 
     /** Lets a command that was not taken be offered again; from any thread. */
@@ -303,18 +174,12 @@ public final class RouterSession implements Session {
         return writes;
     }
 
-    private void tracked() {
-        if (tracking.notesReads() && !transactions.isOpen()) {
-            tracking.taken();
-        }
-    }
-
     /**
      * Whether the command taken last may change something: if its reply is too large, the error must say that it was
      * applied.
      */
     public boolean tookWrite() {
-        return writing;
+        return dispatch.tookWrite();
     }
 
     /**
@@ -326,19 +191,6 @@ public final class RouterSession implements Session {
      */
     public boolean fetchAhead(Iterator<Bytes> keys) {
         return reads.fetchAhead(keys);
-    }
-
-    private boolean queue(Command command, Args args, ReplySink sink) {
-        if (command.spec().has(Flag.NO_MULTI)) {
-            throw new CommandException(RouterErrors.NOT_IN_MULTI);
-        }
-        // Only arity spoils the transaction, as in Redis: other errors are answered in their place by EXEC.
-        Args kept = args.retained();
-        router.checkWords(command.spec(), kept);
-        transactions.add(command, kept, row.selected());
-        row.transaction(transactions);
-        sink.reply(Reply.QUEUED);
-        return true;
     }
 
     /** Notes that the client will send nothing more, see {@link BlockedCommands#clientEnded}. */
@@ -387,15 +239,11 @@ public final class RouterSession implements Session {
 
     /** Whether the command offered last waits for something that other clients have to do, or for its turn. */
     public boolean isHeldUp() {
-        return isPutOff || waits.isAny();
+        return dispatch.isPutOff() || waits.isAny();
     }
 
-    private boolean putOff() {
-        isPutOff = true;
-        return stall();
-    }
-
-    private boolean stall() {
+    /** Notes that the command offered is not taken, and is to be offered again; always false. */
+    boolean stall() {
         stalled = true;
         return false;
     }

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Blocking;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Flag;
+import java.util.Optional;
+
+/** Decides for each command of a session whether it may run now, and which part takes it. For the lane's thread. */
+final class Dispatch {
+    /** The pause before a command is offered again that came before this node knew its user. */
+    private static final long EARLY_MILLIS = 50;
+
+    private final RouterSession session;
+    private final Router router;
+    private final Lane lane;
+    private final ClientRow row;
+    private final TakenCommands taken;
+    private final Subscriptions subscriptions;
+    private final TrackedKeys tracking;
+    private final Login login;
+    private final ClientQuota quota;
+    private final Order order;
+    private final Routing routing;
+    private final Reads reads;
+    private final Writes writes;
+    private final BlockedCommands blocked;
+    private final Locals locals;
+    private final Transactions transactions;
+    // Whether the command offered last was not taken because clients are paused, or it is not its turn.
+    private boolean isPutOff;
+    // Whether the command taken last may change something.
+    private boolean writing;
+    private long turn = -1;
+
+    /** The parts that may refuse a command, or have it wait. */
+    record Gates(Login login, ClientQuota quota, Order order, Routing routing) {}
+
+    /** The parts that commands are handed to. */
+    record Takers(Reads reads, Writes writes, BlockedCommands blocked, Locals locals, Transactions transactions) {}
+
+    Dispatch(RouterSession session, Router router, Lane lane, Gates gates, Takers takers) {
+        this.session = session;
+        this.router = router;
+        this.lane = lane;
+        this.row = session.row();
+        this.taken = session.taken();
+        this.subscriptions = session.subscriptions();
+        this.tracking = session.tracking();
+        this.login = gates.login();
+        this.quota = gates.quota();
+        this.order = gates.order();
+        this.routing = gates.routing();
+        this.reads = takers.reads();
+        this.writes = takers.writes();
+        this.blocked = takers.blocked();
+        this.locals = takers.locals();
+        this.transactions = takers.transactions();
+    }
+
+    /** See {@link RouterSession#execute}. */
+    boolean offer(Args line, ReplySink to) {
+        if (order.takesNone() || blocked.isAny()) {
+            return session.stall();
+        }
+        if (turn != lane.turn()) {
+            turn = lane.turn();
+            row.used();
+        }
+        writing = false;
+        isPutOff = false;
+        ReplySink refusals = to;
+        try {
+            Command command = router.commands().require(line);
+            if (login.isTooEarly(command)) {
+                lane.schedule(session::resumeIfStalled, EARLY_MILLIS);
+                return session.stall();
+            }
+            ReplySink sink = taken.measured(command.spec(), line, to);
+            row.ran(command.spec().name());
+            login.check(command, line);
+            Args args = login.prepared(command, line);
+            subscriptions.check(command.spec());
+            if (router.sessions().rules().pauses().isAny() && isPaused(command)) {
+                return putOff();
+            }
+            if (quota.mustWait(command.spec(), line)) {
+                return putOff();
+            }
+            if (transactions.isOpen() && !command.spec().has(Flag.RUNS_IN_MULTI)) {
+                return queue(command, args, sink);
+            }
+            sink = taken.watched(command.spec(), line, sink);
+            refusals = sink;
+            Routing.Way way = routing.isPlain() ? Routing.Way.ONE : routing.wayOf(command, args, transactions);
+            if (way == Routing.Way.HELD || way == Routing.Way.LATER) {
+                return way == Routing.Way.HELD ? putOff() : session.stall();
+            }
+            tracking.begins(command, args, transactions);
+            if (way == Routing.Way.SEVERAL) {
+                return scatter(new Scatter(session, order, reads, command, args.retained(), sink));
+            }
+            if (command.spec().has(Flag.BLOCKING)) {
+                Args kept = args.retained();
+                Optional<Blocking> blocking = command.waits(kept);
+                if (blocking.isPresent()) {
+                    return block(command, kept, blocking.get(), sink);
+                }
+            }
+            return run(command, args, sink);
+        } catch (CommandException refused) {
+            refuse(line, refused.reply(), refusals);
+            return true;
+        }
+    }
+
+    private boolean scatter(Scatter parts) {
+        boolean isTaken = parts.begin();
+        if (isTaken) {
+            writing = parts.isWrite();
+            tracked();
+        }
+        return isTaken;
+    }
+
+    private boolean block(Command command, Args args, Blocking blocking, ReplySink sink) {
+        if (order.owed() > 0) {
+            return session.stall();
+        }
+        blocked.take(command, args, blocking, sink);
+        writing = command instanceof Command.Write;
+        tracked();
+        return true;
+    }
+
+    /** Takes a command to where it runs; false when it has to wait for those before it, or for room. */
+    private boolean run(Command command, Args args, ReplySink sink) {
+        Order.Start start = order.startOf(command, args);
+        if (start == Order.Start.LATER) {
+            return session.stall();
+        }
+        boolean isTaken =
+                switch (command) {
+                    case Command.Local local -> {
+                        boolean isRun = locals.take(local, args, sink);
+                        // An EXEC starts when all before it is answered: a write under way is its own.
+                        writing = Transactions.isEnd(local) && order.isWriting();
+                        yield isRun;
+                    }
+                    case Command.Read read when start == Order.Start.WITH_THE_WRITE -> writes.join(read, args, sink);
+                    case Command.Read read -> reads.take(read, args, routing.current(), sink) || session.stall();
+                    case Command.Write write -> {
+                        writing = writes.take(write, args, sink);
+                        yield writing;
+                    }
+                };
+        if (isTaken) {
+            if (!(command instanceof Command.Local)) {
+                taken.note(command, args, row.selected());
+            }
+            tracked();
+        }
+        return isTaken;
+    }
+
+    private void refuse(Args line, Reply.Failure refusal, ReplySink sink) {
+        Optional<Command> command = router.commands().find(line);
+        if (command.filter(Transactions::isEnd).isPresent()) {
+            // multi.c, execCommandAbort: an EXEC that is refused ends the transaction.
+            transactions.reset();
+        } else {
+            transactions.spoil();
+        }
+        row.transaction(transactions);
+        tracked();
+        router.counters().refused(command, refusal);
+        sink.reply(refusal);
+    }
+
+    /** Whether a client of this database has paused such commands (CLIENT PAUSE). */
+    private boolean isPaused(Command command) {
+        boolean isWrite = command instanceof Command.Write || (Transactions.isEnd(command) && transactions.hasWrites());
+        return login.isAuthenticated() && router.sessions().rules().pauses().holds(login.databaseId(), isWrite);
+    }
+
+    private void tracked() {
+        if (tracking.notesReads() && !transactions.isOpen()) {
+            tracking.taken();
+        }
+    }
+
+    private boolean queue(Command command, Args args, ReplySink sink) {
+        if (command.spec().has(Flag.NO_MULTI)) {
+            throw new CommandException(RouterErrors.NOT_IN_MULTI);
+        }
+        // Only arity spoils the transaction, as in Redis: other errors are answered in their place by EXEC.
+        Args kept = args.retained();
+        router.checkWords(command.spec(), kept);
+        transactions.add(command, kept, row.selected());
+        row.transaction(transactions);
+        sink.reply(Reply.QUEUED);
+        return true;
+    }
+
+    private boolean putOff() {
+        isPutOff = true;
+        return session.stall();
+    }
+
+    boolean isPutOff() {
+        return isPutOff;
+    }
+
+    /** See {@link RouterSession#tookWrite}. */
+    boolean tookWrite() {
+        return writing;
+    }
+}
