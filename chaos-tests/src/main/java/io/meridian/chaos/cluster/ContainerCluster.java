@@ -301,7 +301,11 @@ public final class ContainerCluster implements Cluster {
 
     @Override
     public Ended run(String name, Duration patience, String... command) {
-        List<String> words = new ArrayList<>(List.of("timeout", Long.toString(patience.toSeconds()), "meridian"));
+        // An operator's clock is not the node's, and programs can hang under the library that fakes it. SIGQUIT has a
+        // JVM that is late print its threads, so that the report tells where it was.
+        String seconds = Long.toString(patience.toSeconds());
+        List<String> words = new ArrayList<>(
+                List.of("env", "-u", "LD_PRELOAD", "timeout", "-s", "QUIT", "-k", "2", seconds, "meridian"));
         words.addAll(List.of(command));
         words.addAll(List.of("--config", CONFIGURATION));
         GenericContainer<?> container = node(name, EnumSet.of(State.RUNNING)).container;
