@@ -179,7 +179,9 @@ public final class ChaosScenario {
         HistoryFile.write(file, history);
         say(workload.movesAhead() + " sessions came to a node that was not as far as they");
         say("checking " + history.size() + " operations, kept in " + file);
-        verdicts.put("coverage", Coverage.check(settings.underFaults(), settings.faults(), history, struck));
+        verdicts.put(
+                "coverage",
+                Coverage.check(settings.underFaults(), settings.faults(), history, workload.overRest(), struck));
         List<String> problems = workload.problems();
         verdicts.put(
                 "harness",

@@ -11,7 +11,11 @@ import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Result;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -35,8 +39,13 @@ final class Coverage {
 
     private Coverage() {}
 
-    /** Whether the faults that struck, and the acknowledged operations of each level, suffice for so long a run. */
-    static Verdict check(Duration underFaults, List<Fault> faults, List<Operation> history, List<Struck> struck) {
+    /**
+     * Whether the faults that struck, and the acknowledged operations of each kind, suffice for so long a run.
+     *
+     * @param overRest how many operations were acknowledged over REST, which the history does not tell
+     */
+    static Verdict check(
+            Duration underFaults, List<Fault> faults, List<Operation> history, int overRest, List<Struck> struck) {
         long seconds = underFaults.toSeconds();
         List<Operation> acknowledged = history.stream().filter(Operation::isOk).toList();
         long unknown = history.stream().filter(Operation::isUnknown).count();
@@ -54,6 +63,10 @@ final class Coverage {
         require(missing, linearizable, Math.round(seconds * READS_PER_SECOND), "acknowledged linearizable reads");
         long others = Math.round(seconds * OTHERS_PER_SECOND);
         require(missing, transactions, others, "acknowledged transactions with a watched key");
+        require(missing, overRest, others, "operations over REST");
+        require(missing, readsInPipelines(acknowledged), others, "reads in a pipeline behind a write");
+        require(missing, readsOfEndingKeys(acknowledged, true), others, "reads that found a key with an end");
+        require(missing, readsOfEndingKeys(acknowledged, false), others, "reads that found such a key gone");
         require(missing, with(Call.Take.class, acknowledged), others, "jobs taken");
         require(missing, with(Call.Lock.class, acknowledged), others, "locks taken");
         require(missing, with(Call.Admit.class, acknowledged), others, "calls let through by a rate limit");
@@ -102,6 +115,33 @@ final class Coverage {
                 .filter(operation -> call.isInstance(operation.call())
                         && !operation.result().equals(Result.NIL)
                         && !(operation.result() instanceof Result.Count left && left.value() < 0))
+                .count();
+    }
+
+    /** Reads that were sent before a write of their client was answered. */
+    private static long readsInPipelines(List<Operation> acknowledged) {
+        Map<Integer, Long> writeAnswered = new HashMap<>();
+        long count = 0;
+        for (Operation operation : acknowledged.stream()
+                .sorted(Comparator.comparingLong(Operation::callNanos))
+                .toList()) {
+            if (!operation.isRead()) {
+                writeAnswered.put(operation.process(), operation.returnNanos());
+            } else if (operation.callNanos() < writeAnswered.getOrDefault(operation.process(), Long.MIN_VALUE)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static long readsOfEndingKeys(List<Operation> acknowledged, boolean found) {
+        Set<String> keys = acknowledged.stream()
+                .filter(operation -> operation.call() instanceof Call.SetFor)
+                .map(Operation::key)
+                .collect(Collectors.toSet());
+        return acknowledged.stream()
+                .filter(operation -> operation.isRead() && keys.contains(operation.key()))
+                .filter(read -> read.result().equals(Result.NIL) != found)
                 .count();
     }
 

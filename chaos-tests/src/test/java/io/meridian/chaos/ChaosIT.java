@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
  * meanwhile, and all the others in containers. {@code -Dseed=123} repeats a run's faults.
  */
 class ChaosIT {
-    /** At least; a run goes on until its faults have struck. Both may take eight minutes together. */
+    /**
+     * At least; a run goes on until its faults have struck, for up to four minutes more. Both together take less than
+     * eight minutes where nothing else needs the cores; that is not asserted, as no time is.
+     */
     private static final Duration UNDER_FAULTS = Duration.ofSeconds(60);
 
     private final long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1, 1_000_000));

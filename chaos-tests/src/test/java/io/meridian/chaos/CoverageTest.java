@@ -39,6 +39,8 @@ class CoverageTest {
     private final List<Operation> history = new ArrayList<>();
     private final List<Struck> struck = new ArrayList<>();
 
+    private int overRest;
+
     private void reads(int count, Level level) {
         add(count, new Call.Get(), Result.NIL, level);
     }
@@ -70,6 +72,21 @@ class CoverageTest {
         reads(300, Level.LINEARIZABLE);
         transactions(30);
         built(30);
+        overRest = 30;
+        add(30, new Call.Get(), new Result.Text("v"), Level.EVENTUAL);
+        // Under way while the reads are sent.
+        history.add(new Operation(
+                1,
+                "s",
+                new Call.SetFor("v", 100, false),
+                "k",
+                Result.NIL,
+                40,
+                99,
+                Outcome.OK,
+                new Place("us", "us-1"),
+                Level.LINEARIZABLE,
+                0));
         strike(FaultTable.FIRST);
         strike(FaultTable.FIRST);
         strike(FaultTable.FIRST);
@@ -79,7 +96,7 @@ class CoverageTest {
     void enoughOfEverythingHolds() {
         enough();
 
-        assertThat(Coverage.check(LONG, FAULTS, history, struck)).isInstanceOf(Verdict.Holds.class);
+        assertThat(Coverage.check(LONG, FAULTS, history, overRest, struck)).isInstanceOf(Verdict.Holds.class);
     }
 
     @Test
@@ -88,7 +105,7 @@ class CoverageTest {
         struck.replaceAll(_ -> new Struck(OTHER.name(), "us-1"));
 
         assertMissing("kill leader");
-        assertThat(Coverage.check(LONG.minusSeconds(1), FAULTS, history, struck))
+        assertThat(Coverage.check(LONG.minusSeconds(1), FAULTS, history, overRest, struck))
                 .isInstanceOf(Verdict.Holds.class);
     }
 
@@ -97,13 +114,13 @@ class CoverageTest {
         enough();
         enough();
         Duration longer = Duration.ofSeconds(40);
-        assertThat(Coverage.check(longer, FAULTS, history, struck))
+        assertThat(Coverage.check(longer, FAULTS, history, overRest, struck))
                 .isInstanceOfSatisfying(
                         Verdict.Broken.class,
                         broken -> assertThat(broken.explanation()).contains("; missing: other"));
 
         strike(OTHER);
-        assertThat(Coverage.check(longer, FAULTS, history, struck))
+        assertThat(Coverage.check(longer, FAULTS, history, overRest, struck))
                 .as("one of three steps with the same name")
                 .isInstanceOf(Verdict.Broken.class);
         assertThat(Coverage.ofAwaited(FAULTS, struck)).isEqualTo(new Verdict.Broken("never struck: other, other"));
@@ -111,7 +128,7 @@ class CoverageTest {
         strike(OTHER);
         strike(OTHER);
 
-        assertThat(Coverage.check(longer, FAULTS, history, struck)).isInstanceOf(Verdict.Holds.class);
+        assertThat(Coverage.check(longer, FAULTS, history, overRest, struck)).isInstanceOf(Verdict.Holds.class);
         assertThat(Coverage.ofAwaited(FAULTS, struck)).isInstanceOf(Verdict.Holds.class);
     }
 
@@ -135,6 +152,18 @@ class CoverageTest {
         history.removeIf(operation -> operation.call() instanceof Call.CompareAndSet);
 
         assertMissing("at least 3 acknowledged transactions with a watched key");
+    }
+
+    @Test
+    void soMustRestPipelinesAndKeysWithAnEnd() {
+        enough();
+        overRest = 2;
+        history.removeIf(operation -> operation.call() instanceof Call.SetFor);
+
+        assertMissing("at least 3 operations over REST");
+        assertMissing("at least 3 reads in a pipeline");
+        assertMissing("at least 3 reads that found a key with an end");
+        assertMissing("at least 3 reads that found such a key gone");
     }
 
     @Test
@@ -162,7 +191,7 @@ class CoverageTest {
     }
 
     private void assertMissing(String what) {
-        assertThat(Coverage.check(LONG, FAULTS, history, struck))
+        assertThat(Coverage.check(LONG, FAULTS, history, overRest, struck))
                 .isInstanceOfSatisfying(
                         Verdict.Broken.class,
                         broken -> assertThat(broken.explanation()).contains(what));

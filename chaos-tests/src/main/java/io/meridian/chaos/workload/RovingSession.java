@@ -53,6 +53,7 @@ final class RovingSession {
     private final Random random;
     private final AtomicInteger movesAhead = new AtomicInteger();
 
+    private final AtomicInteger overRest = new AtomicInteger();
     private int sessions = 1;
     private String token = "";
     private boolean isBeyondToken;
@@ -121,6 +122,11 @@ final class RovingSession {
         return movesAhead.get();
     }
 
+    /** How many of its operations over REST were acknowledged; for any thread. */
+    int overRest() {
+        return overRest.get();
+    }
+
     Random random() {
         return random;
     }
@@ -179,6 +185,9 @@ final class RovingSession {
         List<Operation> ended = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             ended.add(Exchange.end(pending.get(i), steps.get(i).call(), answers.get(i)));
+        }
+        if (!line().hasMemory()) {
+            overRest.addAndGet((int) ended.stream().filter(Operation::isOk).count());
         }
         keepToken(pending.getLast(), ended);
         return ended;

@@ -2,7 +2,6 @@
 package io.meridian.chaos.workload;
 
 import io.meridian.chaos.history.Call;
-import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Result;
 import java.util.List;
@@ -15,7 +14,8 @@ record Transactions(Keys keys) implements Work {
             return;
         }
         String key = keys.registers().pick(session.random());
-        session.level(Level.LINEARIZABLE);
+        // At every level: a read that is older than its WATCH would let EXEC write over a value that nobody was shown.
+        session.chooseLevel();
         if (!session.isTaken("WATCH", key)) {
             session.disconnect();
             return;

@@ -162,6 +162,11 @@ public final class Workload {
         return clients.stream().mapToInt(WorkloadClient::movesAhead).sum();
     }
 
+    /** How many operations over REST were acknowledged. */
+    public int overRest() {
+        return clients.stream().mapToInt(WorkloadClient::overRest).sum();
+    }
+
     /** Failures in the harness itself: the history is then not to be trusted. */
     public List<String> problems() {
         return List.copyOf(problems);

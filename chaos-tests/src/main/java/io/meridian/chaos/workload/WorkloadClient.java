@@ -72,6 +72,10 @@ final class WorkloadClient {
     }
 
     /** How often its session came to a node that had applied less than it had seen; for any thread. */
+    int overRest() {
+        return session.overRest();
+    }
+
     int movesAhead() {
         return session.movesAhead();
     }
