@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
@@ -47,15 +48,21 @@ final class IdleStage implements Stage {
                 Thread.sleep(SETTLE); // the time over which the compilers are watched
             } while (compilers.wereBusy());
             Usage usage;
+            double compiling;
             int tries = 0;
             do {
                 Reading before = Machine.read(servers);
                 Thread.sleep(TIME); // the time measured
                 usage = before.until(Machine.read(servers));
+                compiling = compilers.cores();
             } while (!recorder.accepts(usage, ++tries));
             recorder.add(
                     Load.IDLE_CPU.of(build.peer()),
-                    new Sample(usage.servers() * 100, OptionalDouble.empty(), Optional.of(usage), ""));
+                    new Sample(
+                            usage.servers() * 100,
+                            OptionalDouble.empty(),
+                            Optional.of(usage),
+                            String.format(Locale.ROOT, "%.1f %% of a core were the compilers'", compiling * 100)));
             recorder.add(
                     Load.IDLE_MEMORY.of(build.peer()),
                     new Sample(

@@ -40,8 +40,13 @@ public final class Compilers {
         this.ticks = ticksByThread();
     }
 
-    /** Whether they were busy since this was last asked, or made, and are still waited for. */
+    /** Whether they were busy since they were last looked at, or this was made, and are still waited for. */
     public boolean wereBusy() {
+        return cores() > BUSY_CORES && System.nanoTime() - endNanos < 0;
+    }
+
+    /** How many cores they have used since they were last looked at, or this was made. */
+    public double cores() {
         Map<Long, Long> now = ticksByThread();
         long nowNanos = System.nanoTime();
         long used = now.entrySet().stream()
@@ -50,7 +55,7 @@ public final class Compilers {
         double seconds = (nowNanos - lookedNanos) / 1e9;
         ticks = now;
         lookedNanos = nowNanos;
-        return nowNanos - endNanos < 0 && used / TICKS_PER_SECOND > BUSY_CORES * seconds;
+        return used / TICKS_PER_SECOND / seconds;
     }
 
     private Map<Long, Long> ticksByThread() {
