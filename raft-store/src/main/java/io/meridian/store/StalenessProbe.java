@@ -56,16 +56,16 @@ final class StalenessProbe implements AutoCloseable {
             }
             return needless;
         });
+        List<OtherMemories.Held> held = OtherMemories.heldBy(replicas.values());
         ledBy.forEach((leader, followers) -> {
             if (!isClosed) {
                 links.computeIfAbsent(leader, node -> new ProbeLink(self, node, channels, clock, this::learn))
-                        .ask(question(leader, followers), times(followers));
+                        .ask(question(leader, followers, held), times(followers));
             }
         });
     }
 
-    private FreshnessQuestion.Builder question(String leader, List<Replica> followers) {
-        List<OtherMemories.Held> held = OtherMemories.heldBy(replicas.values());
+    private FreshnessQuestion.Builder question(String leader, List<Replica> followers, List<OtherMemories.Held> held) {
         FreshnessQuestion.Builder question = FreshnessQuestion.newBuilder()
                 .setHadBetterNotLead(disk.isFull() || disk.hasHungLately(System.nanoTime()))
                 .setTakesNoWrites(disk.isLow() || disk.isHanging())

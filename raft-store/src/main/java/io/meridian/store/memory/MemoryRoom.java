@@ -98,12 +98,9 @@ public final class MemoryRoom {
      * How many bytes more one database may take, by what it takes now; negative where it has to give some back. Of what
      * the node holds too much, it gives back its part only: the leaders of the other databases give back theirs at the
      * same time.
+     *
+     * @param leftOnNode how many bytes are left on the fullest node that has the database
      */
-    public long leftFor(int database, long usedByIt) {
-        return leftFor(database, usedByIt, left());
-    }
-
-    /** The same where so many bytes are left on the fullest node that has the database. */
     public long leftFor(int database, long usedByIt, long leftOnNode) {
         long left = leftOnNode + lent.to(database);
         return Math.min(left < 0 ? -partOf(-left, usedByIt) : left, rules.bytesMaxOf(database) - usedByIt);

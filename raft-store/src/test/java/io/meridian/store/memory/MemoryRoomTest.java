@@ -57,13 +57,13 @@ class MemoryRoomTest {
 
         room.share(() -> Map.of(1, 20_000L, 2, 4_000L, 3, 8_000L));
 
-        assertThat(room.leftFor(1, 20_000)).isZero();
-        assertThat(room.leftFor(2, 4_000)).isEqualTo(1_000);
-        assertThat(room.leftFor(3, 8_000)).isEqualTo(1_000);
-        assertThat(room.leftFor(4, 0)).as("a new one").isEqualTo(1_000);
+        assertThat(room.leftFor(1, 20_000, room.left())).isZero();
+        assertThat(room.leftFor(2, 4_000, room.left())).isEqualTo(1_000);
+        assertThat(room.leftFor(3, 8_000, room.left())).isEqualTo(1_000);
+        assertThat(room.leftFor(4, 0, room.left())).as("a new one").isEqualTo(1_000);
         used = 32_600;
-        assertThat(room.leftFor(1, 20_000)).as("to give back").isEqualTo(-600);
-        assertThat(room.leftFor(2, 4_600)).isEqualTo(400);
+        assertThat(room.leftFor(1, 20_000, room.left())).as("to give back").isEqualTo(-600);
+        assertThat(room.leftFor(2, 4_600, room.left())).isEqualTo(400);
     }
 
     /** Their leaders have them evict at the same time, before one sees what the other has done. */
@@ -71,13 +71,13 @@ class MemoryRoomTest {
     void databasesShareWhatTheNodeHoldsTooMuch() {
         room.rules(MemoryRules.of(12_000).withPolicy(EvictionPolicy.ALLKEYS_LRU));
         used = 16_000;
-        assertThat(room.leftFor(1, 12_000)).as("before a tick").isEqualTo(-3_000);
+        assertThat(room.leftFor(1, 12_000, room.left())).as("before a tick").isEqualTo(-3_000);
 
         room.share(() -> Map.of(1, 9_000L, 2, 7_000L));
 
-        assertThat(room.leftFor(1, 9_000)).isEqualTo(-2_250);
-        assertThat(room.leftFor(2, 7_000)).isEqualTo(-1_750);
-        assertThat(room.leftFor(2, 1)).isEqualTo(-1);
+        assertThat(room.leftFor(1, 9_000, room.left())).isEqualTo(-2_250);
+        assertThat(room.leftFor(2, 7_000, room.left())).isEqualTo(-1_750);
+        assertThat(room.leftFor(2, 1, room.left())).isEqualTo(-1);
     }
 
     @Test
@@ -90,9 +90,9 @@ class MemoryRoomTest {
 
         room.share(() -> Map.of(1, 2_000L, 2, 30_000L));
 
-        assertThat(room.leftFor(1, 2_000)).isZero();
+        assertThat(room.leftFor(1, 2_000, room.left())).isZero();
         used = 20_000;
-        assertThat(room.leftFor(1, 2_000)).isEqualTo(7_000);
-        assertThat(room.leftFor(2, 18_000)).isEqualTo(12_000);
+        assertThat(room.leftFor(1, 2_000, room.left())).isEqualTo(7_000);
+        assertThat(room.leftFor(2, 18_000, room.left())).isEqualTo(12_000);
     }
 }
