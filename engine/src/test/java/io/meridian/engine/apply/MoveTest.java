@@ -227,6 +227,7 @@ class MoveTest {
                 "FLUSHALL",
                 "PUBLISH c m",
                 "EVAL 'return 1' 0",
+                "EVAL_RO 'return redis.call(ARGV[1], KEYS[1])' 1 a GET",
                 "MERIDIAN USERS",
                 "FUNCTION LIST")) {
             assertThat(group.run(line)).as(line).isEqualTo(Errors.KEYS_MOVING);

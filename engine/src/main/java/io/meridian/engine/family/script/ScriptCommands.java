@@ -155,6 +155,8 @@ public final class ScriptCommands {
         Words words = Words.of(args);
         return keys -> {
             keys.looksAtUnknown();
+            // Before it runs: from within, the refusal would pass for an error of the script's.
+            keys.requireAny();
             Execution execution = new ReadExecution(table.get(), keys);
             return runReading(compiled(execution, Script.digestOf(text), text), execution, words);
         };
