@@ -117,7 +117,7 @@ public final class NewsSender {
             hearChangesOf(Set.copyOf(request.getChangesOfList()));
             asked = request;
             forgetAwaited.run();
-            forgetAwaited = request.getAwaitedIndex() > own.appliedIndex()
+            forgetAwaited = request.getAwaitedIndex() > own.toldIndex()
                     ? own.whenApplied(request.getAwaitedIndex(), AWAITED_MILLIS, _ -> showSoon())
                     : () -> {};
             return true;
@@ -171,7 +171,7 @@ public final class NewsSender {
                 }
                 NewsRequest last = asked;
                 // Before the users are read: the other node takes them for those of this index, or of a later one.
-                long index = own.appliedIndex();
+                long index = own.toldIndex();
                 ReplicaView.Builder view = ReplicaView.newBuilder()
                         .setWishes(last.getWishes())
                         .setAskedNanos(last.getAskedNanos())

@@ -244,9 +244,9 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
             leaderChanged.run();
         }
         hearers.forEach(this::answer);
-        boolean isAnyOver = waiters.lowest() <= now.index();
         answerWaiters();
-        if (isAnyOver && waiters.size() > 0) {
+        // The provider hastens only the one index that it was last asked for.
+        if (waiters.size() > 0 && askedIndex <= now.index()) {
             link.ask();
         }
     }

@@ -24,6 +24,11 @@ final class Progress {
         return Math.max(state.appliedIndex(), raftAppliedIndex);
     }
 
+    /** See {@link Replica#toldIndex}. */
+    long toldIndex() {
+        return waiters.toldOf(appliedIndex());
+    }
+
     /** See {@link Replica#visibleIndex}. */
     long visibleIndex() {
         return Math.max(state.visibleIndex(), raftAppliedIndex);
@@ -31,7 +36,7 @@ final class Progress {
 
     /** See {@link Replica#whenApplied}. */
     Runnable whenApplied(long index, long timeoutMillis, Consumer<Boolean> action) {
-        if (waiters.isReached(index, appliedIndex())) {
+        if (toldIndex() >= index) {
             action.accept(true);
             return () -> {};
         }

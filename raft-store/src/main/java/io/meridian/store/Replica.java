@@ -286,7 +286,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         long applied = appliedIndex();
         return new ReplicaStatus(
                 group(),
-                role(),
+                isLeader() ? Role.LEADER : raft.seats().isToVote() ? Role.FOLLOWER : Role.LEARNER,
                 leader(),
                 isServing(),
                 applied,
@@ -296,10 +296,6 @@ public final class Replica implements io.meridian.engine.entry.Replica {
                 groupLevel(),
                 Optional.ofNullable(state.failure()),
                 hindrance());
-    }
-
-    private Role role() {
-        return isLeader() ? Role.LEADER : raft.seats().isToVote() ? Role.FOLLOWER : Role.LEARNER;
     }
 
     @Override
@@ -315,6 +311,11 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     @Override
     public long appliedIndex() {
         return progress.appliedIndex();
+    }
+
+    @Override
+    public long toldIndex() {
+        return progress.toldIndex();
     }
 
     @Override
@@ -343,10 +344,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         return nanos == Long.MAX_VALUE ? nanos : (nanos + 999_999) / 1_000_000;
     }
 
-    /**
-     * Date and time of day since 1970, as the group goes by them; this node's wall clock does not matter where others
-     * know better.
-     */
+    /** Date and time of day since 1970 as the group has them, whatever this node's wall clock says. */
     public long calendarMicros() {
         return clock.isSet() ? clock.calendarMicros() : store.clock().wallMicros();
     }

@@ -114,9 +114,9 @@ public final class AppliedWaiters {
         reached(index);
     }
 
-    /** Whether an index is applied, with its effects told, by the applied index as it was just read. */
-    public boolean isReached(long index, long applied) {
-        return index <= applied && index < untold;
+    /** The highest index whose effects are told, by the applied index as it was just read. */
+    public long toldOf(long applied) {
+        return Math.min(applied, untold - 1);
     }
 
     /** Runs, on this thread, the actions that waited for an index up to this one, in the order of the indexes. */
@@ -127,7 +127,7 @@ public final class AppliedWaiters {
         List<Waiter> due = new ArrayList<>();
         lock.lock();
         try {
-            while (!byIndex.isEmpty() && isReached(byIndex.first().index, applied)) {
+            while (!byIndex.isEmpty() && byIndex.first().index <= toldOf(applied)) {
                 Waiter first = byIndex.removeFirst();
                 byDeadline.remove(first);
                 due.add(first);

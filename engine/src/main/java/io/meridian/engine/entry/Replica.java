@@ -87,6 +87,11 @@ public interface Replica {
     /** The highest index whose entry is applied wholly. */
     long appliedIndex();
 
+    /** The highest index whose effects the listeners have been told: the applied one, a moment later. */
+    default long toldIndex() {
+        return appliedIndex();
+    }
+
     /**
      * Whether an index is applied here, and would be again after a loss of power: a replica may apply an entry before
      * its log has synced it. May look at the disk.

@@ -49,11 +49,11 @@ class AppliedWaitersTest {
         waiters.applies(3);
         waiters.reached(3);
         assertThat(ran).containsExactly("two");
-        assertThat(waiters.isReached(3, 3)).isFalse();
+        assertThat(waiters.toldOf(3)).isEqualTo(2);
 
         waiters.told(3);
         assertThat(ran).containsExactly("two", "three");
-        assertThat(waiters.isReached(3, 3)).isTrue();
+        assertThat(waiters.toldOf(3)).isEqualTo(3);
     }
 
     @Test
