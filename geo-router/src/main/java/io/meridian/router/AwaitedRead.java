@@ -153,25 +153,6 @@ final class AwaitedRead {
         reads.answered();
     }
 
-    /**
-     * Holds back another node's answer to WATCH until this one shows no less to anybody. A pool may watch on one
-     * connection and read on another: an older value would pass for the watched one, and an update be lost.
-     */
-    private void finishOnceShownHere(Answer given, Replica.Shown shown) {
-        Replica own = route.replica();
-        long index = own.floorOf(shown.incarnation(), shown.index());
-        route.remote().ifPresent(remote -> remote.acknowledged(index));
-        if (!own.isServing() || index <= own.appliedIndex()) {
-            finish(given);
-            return;
-        }
-        leader.end();
-        cancel(patience);
-        cancel(settled);
-        stopWaiting();
-        wait = new AppliedWait(lane, route, index, router.requestTimeoutMillis(), () -> finish(given));
-    }
-
     /** Drops an answer that shows less than a read before this one may be shown; the read then begins anew. */
     void dropAsTooEarly() {
         Answer given = answer;
@@ -346,12 +327,10 @@ final class AwaitedRead {
                             route.name(), node(), true, sentNanos, System.nanoTime(), shown.index(), Optional.empty()));
                 }
                 String region = router.regionOf(node(), route);
-                Answer given = new Answer(reply, region, node(), shown, floor);
                 if (!isHere && wanted.command().has(Flag.WATCHES)) {
-                    finishOnceShownHere(given, shown);
-                } else {
-                    finish(given);
+                    route.watchedAt(shown);
                 }
+                finish(new Answer(reply, region, node(), shown, floor));
             }
         }
     }

@@ -10,6 +10,7 @@ import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for
@@ -31,6 +32,8 @@ final class GroupRoute {
     private int next;
     // The highest index that this node did not show in time: until it has applied that, no client waits for it.
     private volatile long missed;
+    // The newest state that another node has answered a WATCH of this one from; changed under the monitor.
+    private volatile Replica.@Nullable Shown watched;
     // The replica's applied index at the last look, guarded by the monitor, and at the look before that.
     private long lastApplied;
     private volatile long appliedEarlier;
@@ -53,9 +56,13 @@ final class GroupRoute {
 
     /** Goes by other members from now on. */
     synchronized void group(Group now) {
-        if (!now.voters().equals(group.voters())
-                || now.lineage().getEpoch().getNumber()
-                        != group.lineage().getEpoch().getNumber()) {
+        boolean isFailedOver = now.lineage().getEpoch().getNumber()
+                != group.lineage().getEpoch().getNumber();
+        if (isFailedOver) {
+            // Other entries get those indexes.
+            watched = null;
+        }
+        if (isFailedOver || !now.voters().equals(group.voters())) {
             hint = "";
             denies = "";
         }
@@ -112,6 +119,21 @@ final class GroupRoute {
     /** Whether a node is to have a replica of the group. */
     boolean isOn(NodeId node) {
         return group.isOn(node);
+    }
+
+    /** Notes that another node has told a client of this one the versions of keys in that state. */
+    synchronized void watchedAt(Replica.Shown shown) {
+        Replica.Shown before = watched;
+        if (before == null || before.incarnation() != shown.incarnation() || before.index() < shown.index()) {
+            watched = shown;
+        }
+    }
+
+    /** That state, while this node's replica, or its provider's, is behind it; else null. */
+    Replica.@Nullable Shown watchedAhead() {
+        Replica.Shown shown = watched;
+        Replica own = replica;
+        return shown != null && own.floorOf(shown.incarnation(), shown.index()) > own.appliedIndex() ? shown : null;
     }
 
     /** Looks how far the replica is; about once a second. */

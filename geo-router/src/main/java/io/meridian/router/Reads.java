@@ -80,6 +80,7 @@ final class Reads {
         if (isAnyLong) {
             return false;
         }
+        keepUpWithWatches(from, level);
         // A read before it that waits may be answered from a fresher replica: this one must not be shown less.
         boolean isNext = waiting.isEmpty() || level.isEventual();
         if (isNext && canReadHere(from, level)) {
@@ -131,6 +132,7 @@ final class Reads {
             GroupRoute from,
             boolean needsNewest,
             ReplySink sink) {
+        keepUpWithWatches(from, promises.level());
         Args asked = Args.of(router.exec().name());
         asked.attach(transaction.encoded());
         begin(new AwaitedRead.Wanted(
@@ -149,6 +151,7 @@ final class Reads {
     /** The versions of keys that are to be watched; null where a {@code session} read could not be answered now. */
     @Nullable
     Reply versionsHere(GroupRoute from, Args watch) {
+        keepUpWithWatches(from, Consistency.SESSION);
         // The versions of a replica below the floor would make EXEC fail for the session's own writes.
         if (!canReadHere(from, Consistency.SESSION)) {
             return null;
@@ -177,6 +180,17 @@ final class Reads {
                 line.heapBytes(),
                 sink,
                 () -> line));
+    }
+
+    /**
+     * Raises the floor to what any client of this node has watched. A pool may watch on one connection and read on
+     * another: an older value would pass for the watched one, and an update be lost.
+     */
+    private void keepUpWithWatches(GroupRoute from, Consistency level) {
+        Replica.Shown watched = from.watchedAhead();
+        if (watched != null && !level.isEventual()) {
+            floors().raise(from, watched.incarnation(), watched.index());
+        }
     }
 
     /** Whether this node's replica shows all that the session has seen. */
@@ -320,6 +334,7 @@ final class Reads {
 
     /** Whether a read of the session's level may be answered by this node's replica now. */
     boolean canReadHere(GroupRoute from) {
+        keepUpWithWatches(from, promises.level());
         return canReadHere(from, promises.level());
     }
 

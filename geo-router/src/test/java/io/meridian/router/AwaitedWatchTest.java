@@ -3,12 +3,17 @@ package io.meridian.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.topology.Consistency;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** WATCH on a node that cannot tell the versions at once. */
 class AwaitedWatchTest extends BesideHome {
@@ -46,23 +51,25 @@ class AwaitedWatchTest extends BesideHome {
     }
 
     /** A pool watches on one connection and reads on another, which has no floor, and would be shown 3. */
-    @Test
-    void aWatchThatTheLeaderHasAnsweredWaitsUntilThisNodeShowsAsMuch() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noConnectionIsShownLessThanAWatchThatTheLeaderHasAnswered(boolean wasServing) {
         apply(3);
         replica.follow("home");
+        replica.serve(wasServing);
         saw(4);
-
         send("WATCH k");
         time.pass(PATIENCE_MILLIS);
         answerWatchAtHome(5);
-        replica.lead(true);
-        apply(4);
-        assertThat(replies).isEmpty();
+        assertThat(replies).as("the replica may stay behind for long").containsExactly(Reply.OK.toString());
 
+        replica.serve(true);
+        List<Reply> shown = new ArrayList<>();
+        session.lane().open(Frontend.RESP, new SilentConnection()).execute(Args.of("GET", "k"), shown::add);
+        replica.lead(true);
         apply(5);
-        assertThat(replies).containsExactly(Reply.OK.toString());
-        assertThat(home).hasSize(1);
-        assertThat(replica.waiting()).isZero();
+
+        assertThat(shown).containsExactly(Reply.Bulk.of("5"));
     }
 
     /** Else it would note the key as gone, the leader would still show it, and EXEC would not see it end. */

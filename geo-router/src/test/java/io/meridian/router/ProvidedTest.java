@@ -393,8 +393,8 @@ final class ProvidedTest {
                 .done(new Reply.Array(List.of(Reply.ONE)), new Replica.Shown(EngineReplica.INCARNATION, 8, true, 0));
         time.settle();
 
-        assertThat(router.routes().getFirst().remote().orElseThrow().awaitedIndex())
-                .isEqualTo(8);
+        new Client(router).send("GET k");
+        assertThat(reads.getLast().read().floor()).isEqualTo(8);
     }
 
     private EngineReplica giveReplica(int entries) {
