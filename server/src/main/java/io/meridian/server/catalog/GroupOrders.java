@@ -51,9 +51,10 @@ record GroupOrders(Changes changes, BiFunction<TopologyEdit, Survey, Function<Gr
 
     private Outcome removeGroup(Order.Request request) {
         GroupId id = GroupId.parse(request.one("group"));
-        return changes.make(
-                TopologyOrders.wish(request, "remove group " + id),
-                (edit, survey) -> edit.removeGroup(id, contents.apply(edit, survey)));
+        return changes.make(TopologyOrders.wish(request, "remove group " + id), (edit, survey) -> {
+            edit.removeGroup(id, contents.apply(edit, survey));
+            survey.requireAllWhereGroupsGo(edit.now());
+        });
     }
 
     private Outcome balance(Order.Request request) {

@@ -7,6 +7,7 @@ import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
 import io.meridian.server.admin.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,24 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
 
     boolean answers(NodeId node) {
         return reports.containsKey(node);
+    }
+
+    /**
+     * Refuses a topology that lacks a group while a node that stays is silent. That node may not have heard that
+     * databases have left the group, and only the group's entry in their tokens keeps sessions from its old data.
+     */
+    void requireAllWhereGroupsGo(Topology next) throws RefusedException {
+        if (topology.groups().stream()
+                .allMatch(group -> next.findGroup(group.id()).isPresent())) {
+            return;
+        }
+        for (NodeAddress node : next.nodes()) {
+            if (!answers(node.id()) && !next.isLeaving(node.id())) {
+                throw new RefusedException(
+                        "node " + node.id()
+                                + " does not answer, and may still show data of a group that is to go: start or remove it first");
+            }
+        }
     }
 
     /** Whether a node can be given a vote: it answers, and none of its replicas has stopped. */

@@ -187,6 +187,7 @@ public final class TopologyOrders {
             requireOther(
                     edit.now().nodesOf(region).stream().map(NodeAddress::id).toList(), request);
             edit.removeRegion(region, contents(edit, survey));
+            survey.requireAllWhereGroupsGo(edit.now());
         });
     }
 

@@ -29,7 +29,7 @@ final class FailOverEndTest {
     private static final Topology SEED =
             new Topology("test", List.of(region("ap", "ap-1"), region("eu", "eu-1"), region("us", "us-1", "us-2")));
 
-    private static Region region(String name, String... nodes) {
+    static Region region(String name, String... nodes) {
         RegionId id = new RegionId(name);
         return new Region(
                 id,

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.catalog;
+
+import static io.meridian.server.catalog.FailOverEndTest.region;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.router.topology.TopologyEdit;
+import io.meridian.router.topology.TopologyEdit.RefusedException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SurveyTest {
+    private final Topology topology = new Topology("test", List.of(region("ap", "a", "b"), region("eu", "c")));
+
+    private Survey answering(String... nodes) {
+        return new Survey(topology, Stream.of(nodes).collect(Collectors.toMap(NodeId::new, _ -> List.of())));
+    }
+
+    @Test
+    void aGroupGoesOnlyWhileAllNodesAnswerThatStay() throws RefusedException {
+        TopologyEdit edit = new TopologyEdit(topology);
+        edit.removeRegion(new RegionId("eu"), _ -> Optional.empty());
+
+        assertThatThrownBy(() -> answering("a", "c").requireAllWhereGroupsGo(edit.now()))
+                .hasMessageStartingWith("node b does not answer");
+        assertThatCode(() -> answering("a", "b").requireAllWhereGroupsGo(edit.now()))
+                .doesNotThrowAnyException();
+        assertThatCode(() -> answering("a").requireAllWhereGroupsGo(topology)).doesNotThrowAnyException();
+    }
+}
