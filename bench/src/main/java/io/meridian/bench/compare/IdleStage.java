@@ -20,6 +20,8 @@ final class IdleStage implements Stage {
     // Time for compilers and collectors to finish the work of the start; it is given again while compilers are busy.
     private static final Duration SETTLE = Duration.ofSeconds(15);
     private static final Duration TIME = Duration.ofSeconds(20);
+    // What runs ten times a second is compiled only after minutes, and that takes as much as the nine nodes do.
+    private static final double COMPILING_CORES = 0.01;
 
     private final Plan plan;
     private final Build build;
@@ -46,7 +48,7 @@ final class IdleStage implements Stage {
             Compilers compilers = new Compilers(servers, plan.compilingMax());
             do {
                 Thread.sleep(SETTLE); // the time over which the compilers are watched
-            } while (compilers.wereBusy());
+            } while (compilers.usedMoreThan(COMPILING_CORES));
             Usage usage;
             double compiling;
             int tries = 0;

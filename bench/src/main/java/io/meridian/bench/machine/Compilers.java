@@ -42,7 +42,12 @@ public final class Compilers {
 
     /** Whether they were busy since they were last looked at, or this was made, and are still waited for. */
     public boolean wereBusy() {
-        return cores() > BUSY_CORES && System.nanoTime() - endNanos < 0;
+        return usedMoreThan(BUSY_CORES);
+    }
+
+    /** The same, for a figure that is itself only some hundredths of a core. */
+    public boolean usedMoreThan(double cores) {
+        return cores() > cores && System.nanoTime() - endNanos < 0;
     }
 
     /** How many cores they have used since they were last looked at, or this was made. */
