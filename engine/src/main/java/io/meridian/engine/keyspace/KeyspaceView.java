@@ -2,8 +2,6 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
-import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
@@ -52,18 +50,10 @@ public interface KeyspaceView {
 
     /**
      * What the group serves of the database where that is not all of it; else null. A look at another key is refused
-     * with {@link Errors#KEYS_MOVING}.
+     * with {@link io.meridian.engine.Errors#KEYS_MOVING}.
      */
     @Nullable
     Residence partial();
-
-    /** Refuses, in the same way, where the group serves no key of the database. */
-    default void requireAny() {
-        Residence partial = partial();
-        if (partial != null && !partial.servesAny()) {
-            throw new CommandException(Errors.KEYS_MOVING);
-        }
-    }
 
     /** The generation of the database's layout, as far as this group knows. */
     long generation();

@@ -130,6 +130,13 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         }
     }
 
+    private void requireAny() {
+        Residence partial = partial();
+        if (partial != null && !partial.servesAny()) {
+            throw new CommandException(Errors.KEYS_MOVING);
+        }
+    }
+
     /** The keys among which a key is, if it is there; refuses the command where it is another group's. */
     private NumberedKeys heldFor(Bytes key) {
         if (!keys.serves(database, key)) {

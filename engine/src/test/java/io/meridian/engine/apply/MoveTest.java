@@ -402,7 +402,15 @@ class MoveTest {
                 .doesNotContainKeys(us.keys().keySet().toArray(String[]::new));
         assertThat(eu.run(get + "eu:1")).isEqualTo(Reply.Bulk.of("1"));
         assertThat(us.run(get + "eu:1")).asString().contains("CROSSREGION");
-        for (String line : List.of("GET eu:1", "MSET us:1 2 eu:1 2", "FLUSHALL", "KEYS *", "SORT l GET eu:* STORE m")) {
+        for (String line : List.of(
+                "GET eu:1",
+                "EVAL_RO 'return 1' 1 eu:1",
+                get.replace("EVALSHA", "EVALSHA_RO").replace(" 0 ", " 1 eu:1 eu:1"),
+                "FCALL_RO f 1 eu:1",
+                "MSET us:1 2 eu:1 2",
+                "FLUSHALL",
+                "KEYS *",
+                "SORT l GET eu:* STORE m")) {
             assertThat(us.run(line)).as(line).isEqualTo(Errors.KEYS_MOVING);
         }
         assertThat(us.apply(us.entries.transaction("SET us:1 2", "SET eu:1 2"))).isEqualTo(Errors.KEYS_MOVING);

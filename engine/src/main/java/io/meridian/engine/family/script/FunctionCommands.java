@@ -132,6 +132,7 @@ public final class FunctionCommands {
         ScriptCommands.Words words = ScriptCommands.Words.of(args, BAD_KEY_COUNT);
         return keys -> {
             keys.looksAtUnknown();
+            words.requireServedBy(keys);
             return call(new ReadExecution(table.get(), keys), name, words, true);
         };
     }

@@ -34,6 +34,8 @@ import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.Spread;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.Residence;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -127,6 +129,17 @@ public final class ScriptCommands {
             List<Bytes> all = args.bytesFrom(3);
             return new Words(all.subList(0, (int) keys), all.subList((int) keys, all.size()), args.attached());
         }
+
+        /**
+         * Refuses a script that only reads where its keys have gone, as a write is refused before it runs: from within,
+         * the refusal would pass for an error of the script's.
+         */
+        void requireServedBy(KeyspaceView view) {
+            Residence partial = view.partial();
+            if (partial != null && !(partial.servesAny() && keys.stream().allMatch(partial::serves))) {
+                throw new CommandException(Errors.KEYS_MOVING);
+            }
+        }
     }
 
     private static Procedure eval(Args args) {
@@ -155,8 +168,7 @@ public final class ScriptCommands {
         Words words = Words.of(args);
         return keys -> {
             keys.looksAtUnknown();
-            // Before it runs: from within, the refusal would pass for an error of the script's.
-            keys.requireAny();
+            words.requireServedBy(keys);
             Execution execution = new ReadExecution(table.get(), keys);
             return runReading(compiled(execution, Script.digestOf(text), text), execution, words);
         };
@@ -167,6 +179,7 @@ public final class ScriptCommands {
         Words words = Words.of(args);
         return keys -> {
             keys.looksAtUnknown();
+            words.requireServedBy(keys);
             Execution execution = new ReadExecution(table.get(), keys);
             return runReading(known(execution, digest), execution, words);
         };
