@@ -256,6 +256,16 @@ final class AwaitedRead {
                 PROVIDER_MILLIS);
     }
 
+    private record Floor(long incarnation, long index) {}
+
+    /** What another node must have applied to answer: all that the session has seen, and what others watch. */
+    private Floor floorElsewhere() {
+        Replica.Shown watched = wanted.level().isEventual() ? null : reads.watched(route);
+        return watched != null && watched.index() > reads.floors().ofAll(route)
+                ? new Floor(watched.incarnation(), watched.index())
+                : new Floor(reads.floors().incarnation(route), reads.floors().index(route));
+    }
+
     /** Sends the read to the provider; false where that may not answer it. */
     private boolean ask(RemoteReplica remote) {
         RemoteReplica.Sight sight = remote.sight();
@@ -264,14 +274,15 @@ final class AwaitedRead {
         }
         ProvidersAnswer landing = new ProvidersAnswer(sight.provider());
         leader.stayWith(landing);
-        long floor = wanted.level().isEventual() ? 0 : reads.floors().ofAll(route);
+        Floor least = floorElsewhere();
+        long floor = wanted.level().isEventual() ? 0 : remote.floorOf(least.incarnation(), least.index());
         Peers.ForwardedRead read = new Peers.ForwardedRead(
                 route.name(),
                 wanted.databaseId(),
                 wanted.number(),
                 false,
                 floor,
-                reads.floors().incarnation(route),
+                least.incarnation(),
                 wanted.args(),
                 new Peers.Terms(
                         Math.max(floor, remote.awaitedIndex()),
@@ -293,13 +304,14 @@ final class AwaitedRead {
         }
         Landing landing = new Landing(node);
         if (leader.begin(landing)) {
+            Floor least = floorElsewhere();
             Peers.ForwardedRead read = new Peers.ForwardedRead(
                     route.name(),
                     wanted.databaseId(),
                     wanted.number(),
                     wanted.level().limitsStaleness() || isUnsettled,
-                    reads.floors().index(route),
-                    reads.floors().incarnation(route),
+                    least.index(),
+                    least.incarnation(),
                     wanted.args());
             router.peers().read(node, read, landing);
         }
@@ -328,7 +340,7 @@ final class AwaitedRead {
                 }
                 String region = router.regionOf(node(), route);
                 if (!isHere && wanted.command().has(Flag.WATCHES)) {
-                    route.watchedAt(shown);
+                    route.watches().answered(wanted.databaseId(), shown);
                 }
                 finish(new Answer(reply, region, node(), shown, floor));
             }

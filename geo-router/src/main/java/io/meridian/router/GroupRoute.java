@@ -10,7 +10,6 @@ import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for
@@ -32,8 +31,7 @@ final class GroupRoute {
     private int next;
     // The highest index that this node did not show in time: until it has applied that, no client waits for it.
     private volatile long missed;
-    // The newest state that another node has answered a WATCH of this one from; changed under the monitor.
-    private volatile Replica.@Nullable Shown watched;
+    private final OpenWatches watches = new OpenWatches();
     // The replica's applied index at the last look, guarded by the monitor, and at the look before that.
     private long lastApplied;
     private volatile long appliedEarlier;
@@ -59,8 +57,7 @@ final class GroupRoute {
         boolean isFailedOver = now.lineage().getEpoch().getNumber()
                 != group.lineage().getEpoch().getNumber();
         if (isFailedOver) {
-            // Other entries get those indexes.
-            watched = null;
+            watches.forgetStates();
         }
         if (isFailedOver || !now.voters().equals(group.voters())) {
             hint = "";
@@ -121,19 +118,8 @@ final class GroupRoute {
         return group.isOn(node);
     }
 
-    /** Notes that another node has told a client of this one the versions of keys in that state. */
-    synchronized void watchedAt(Replica.Shown shown) {
-        Replica.Shown before = watched;
-        if (before == null || before.incarnation() != shown.incarnation() || before.index() < shown.index()) {
-            watched = shown;
-        }
-    }
-
-    /** That state, while this node's replica, or its provider's, is behind it; else null. */
-    Replica.@Nullable Shown watchedAhead() {
-        Replica.Shown shown = watched;
-        Replica own = replica;
-        return shown != null && own.floorOf(shown.incarnation(), shown.index()) > own.appliedIndex() ? shown : null;
+    OpenWatches watches() {
+        return watches;
     }
 
     /** Looks how far the replica is; about once a second. */

@@ -80,7 +80,6 @@ final class Reads {
         if (isAnyLong) {
             return false;
         }
-        keepUpWithWatches(from, level);
         // A read before it that waits may be answered from a fresher replica: this one must not be shown less.
         boolean isNext = waiting.isEmpty() || level.isEventual();
         if (isNext && canReadHere(from, level)) {
@@ -132,7 +131,6 @@ final class Reads {
             GroupRoute from,
             boolean needsNewest,
             ReplySink sink) {
-        keepUpWithWatches(from, promises.level());
         Args asked = Args.of(router.exec().name());
         asked.attach(transaction.encoded());
         begin(new AwaitedRead.Wanted(
@@ -151,7 +149,6 @@ final class Reads {
     /** The versions of keys that are to be watched; null where a {@code session} read could not be answered now. */
     @Nullable
     Reply versionsHere(GroupRoute from, Args watch) {
-        keepUpWithWatches(from, Consistency.SESSION);
         // The versions of a replica below the floor would make EXEC fail for the session's own writes.
         if (!canReadHere(from, Consistency.SESSION)) {
             return null;
@@ -182,15 +179,9 @@ final class Reads {
                 () -> line));
     }
 
-    /**
-     * Raises the floor to what any client of this node has watched. A pool may watch on one connection and read on
-     * another: an older value would pass for the watched one, and an update be lost.
-     */
-    private void keepUpWithWatches(GroupRoute from, Consistency level) {
-        Replica.Shown watched = from.watchedAhead();
-        if (watched != null && !level.isEventual()) {
-            floors().raise(from, watched.incarnation(), watched.index());
-        }
+    /** The state below which the session reads nothing for the sake of others, see {@link OpenWatches}; or null. */
+    Replica.@Nullable Shown watched(GroupRoute from) {
+        return from.watches().newest(session.databaseId());
     }
 
     /** Whether this node's replica shows all that the session has seen. */
@@ -334,7 +325,6 @@ final class Reads {
 
     /** Whether a read of the session's level may be answered by this node's replica now. */
     boolean canReadHere(GroupRoute from) {
-        keepUpWithWatches(from, promises.level());
         return canReadHere(from, promises.level());
     }
 
@@ -439,7 +429,10 @@ final class Reads {
         return promises.floors();
     }
 
+    /** The index that this node's replica must have applied before the session reads there. */
     long floor(GroupRoute from) {
-        return floors().of(from);
+        Replica.Shown watched = watched(from);
+        long own = floors().of(from);
+        return watched == null ? own : Math.max(own, from.replica().floorOf(watched.incarnation(), watched.index()));
     }
 }

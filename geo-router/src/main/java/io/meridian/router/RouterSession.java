@@ -82,6 +82,7 @@ public final class RouterSession implements Session {
         order.end();
         router.sessions().closed(this);
         reads.cancelAll();
+        var _ = transactions.unwatch();
         waits.cancelAll();
         subscriptions.endAll();
         tracking.end();

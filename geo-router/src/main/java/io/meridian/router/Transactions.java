@@ -81,6 +81,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         long generation;
         // Of keys that are about to be watched.
         long comingBytes;
+        // Takes the client out of the route's OpenWatches; null unless it is among them.
+        @Nullable
+        Runnable leave;
 
         boolean has(int number, Bytes key) {
             return watches.contains(new Transaction.Watch(number, key, 0));
@@ -197,7 +200,7 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
 
     void reset() {
         multi = null;
-        watched = new Watched();
+        var _ = unwatch();
     }
 
     @Override
@@ -344,6 +347,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         if (here != null) {
             return note(here, line, number, into);
         }
+        if (into.leave == null) {
+            into.leave = home.watches().begin(login.databaseId());
+        }
         into.comingBytes = memory - into.memory();
         CompletableFuture<Reply> later = new CompletableFuture<>();
         reads.take(commands.require(line).spec(), line, home, new ReplySink() {
@@ -375,6 +381,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
 
     @Override
     public Reply unwatch() {
+        if (watched.leave != null) {
+            watched.leave.run();
+        }
         watched = new Watched();
         return Reply.OK;
     }

@@ -72,6 +72,28 @@ class AwaitedWatchTest extends BesideHome {
         assertThat(shown).containsExactly(Reply.Bulk.of("5"));
     }
 
+    /** Else one watch would keep a node that is cut off from answering any session. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UNWATCH", "RESET", "close"})
+    void aWatchThatHasEndedHoldsNobodyBack(String end) {
+        apply(3);
+        replica.follow("home");
+        saw(4);
+        send("WATCH k");
+        time.pass(PATIENCE_MILLIS);
+        answerWatchAtHome(5);
+        if (end.equals("close")) {
+            session.close();
+        } else {
+            send(end);
+        }
+
+        List<Reply> shown = new ArrayList<>();
+        session.lane().open(Frontend.RESP, new SilentConnection()).execute(Args.of("GET", "k"), shown::add);
+
+        assertThat(shown).containsExactly(Reply.Bulk.of("3"));
+    }
+
     /** Else it would note the key as gone, the leader would still show it, and EXEC would not see it end. */
     @Test
     void aWatchOfAKeyThatHasJustEndedAsksAtHome() {

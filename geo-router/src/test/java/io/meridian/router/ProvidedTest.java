@@ -397,6 +397,22 @@ final class ProvidedTest {
         assertThat(reads.getLast().read().floor()).isEqualTo(8);
     }
 
+    /** The next provider may be behind the one that has answered. */
+    @Test
+    void soItIsWhereTheProviderHasShownAsMuch() {
+        writeNear("SET k v");
+        passSeconds(2);
+        new Client(router).send("WATCH k");
+        reads.getLast()
+                .completion()
+                .done(new Reply.Array(List.of(Reply.ONE)), new Replica.Shown(EngineReplica.INCARNATION, 1, true, 0));
+        time.settle();
+
+        new Client(router).send("GET k");
+
+        assertThat(reads.getLast().read().floor()).isOne();
+    }
+
     private EngineReplica giveReplica(int entries) {
         EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
         for (int i = 0; i < entries; i++) {
