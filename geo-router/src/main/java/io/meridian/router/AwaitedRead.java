@@ -5,7 +5,6 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
-import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.topology.Consistency;
@@ -339,9 +338,6 @@ final class AwaitedRead {
                             route.name(), node(), true, sentNanos, System.nanoTime(), shown.index(), Optional.empty()));
                 }
                 String region = router.regionOf(node(), route);
-                if (!isHere && wanted.command().has(Flag.WATCHES)) {
-                    route.watches().answered(wanted.databaseId(), shown);
-                }
                 finish(new Answer(reply, region, node(), shown, floor));
             }
         }

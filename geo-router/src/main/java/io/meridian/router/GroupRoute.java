@@ -57,7 +57,7 @@ final class GroupRoute {
         boolean isFailedOver = now.lineage().getEpoch().getNumber()
                 != group.lineage().getEpoch().getNumber();
         if (isFailedOver) {
-            watches.forgetStates();
+            watches.clear();
         }
         if (isFailedOver || !now.voters().equals(group.voters())) {
             hint = "";

@@ -2,51 +2,65 @@
 package io.meridian.router;
 
 import io.meridian.engine.entry.Replica;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of this node's clients in one group that another node may have answered. Safe for any thread.
+ * The watches of this node's clients in one group that could not be answered here at once. Safe for any thread.
  *
  * <p>While one is open, no read of its database but an eventual one is shown less than it was. A pool may watch on one
  * connection and read on another: an older value would pass for the watched one, and an update be lost.
  */
 final class OpenWatches {
-    // By database; without those that have none.
-    private final Map<Integer, Open> open = new ConcurrentHashMap<>();
+    private static final Comparator<Watch> BY_INDEX =
+            Comparator.<Watch>comparingLong(watch -> watch.shown.index()).thenComparingLong(Watch::number);
 
-    private record Open(int clients, Replica.@Nullable Shown newest) {}
+    // Both by database, without those that have none; changed under the monitor. Reads look at the second alone.
+    private final Map<Integer, NavigableSet<Watch>> open = new HashMap<>();
+    private final Map<Integer, Replica.Shown> newest = new ConcurrentHashMap<>();
+    private long numbers;
+
+    private record Watch(Replica.Shown shown, long number) {}
 
     /**
-     * Notes that a client begins to watch.
+     * Notes the state that a client was told the versions of.
      *
-     * @return to be called once, when it watches no more
+     * @return to be called when it watches no more; does nothing a second time
      */
-    Runnable begin(int database) {
-        open.merge(database, new Open(1, null), (all, _) -> new Open(all.clients + 1, all.newest));
-        return () -> open.computeIfPresent(
-                database, (_, all) -> all.clients == 1 ? null : new Open(all.clients - 1, all.newest));
+    synchronized Runnable add(int database, Replica.Shown shown) {
+        Watch watch = new Watch(shown, numbers++);
+        NavigableSet<Watch> all = open.computeIfAbsent(database, _ -> new TreeSet<>(BY_INDEX));
+        all.add(watch);
+        newest.put(database, all.last().shown);
+        return () -> remove(database, watch);
     }
 
-    /** Notes the state that such a client was told the versions of. */
-    void answered(int database, Replica.Shown shown) {
-        open.computeIfPresent(database, (_, all) -> {
-            Replica.Shown before = all.newest;
-            boolean isNewer =
-                    before == null || before.incarnation() != shown.incarnation() || before.index() < shown.index();
-            return isNewer ? new Open(all.clients, shown) : all;
-        });
+    private synchronized void remove(int database, Watch watch) {
+        NavigableSet<Watch> all = open.get(database);
+        if (all == null || !all.remove(watch)) {
+            return;
+        }
+        if (all.isEmpty()) {
+            open.remove(database);
+            newest.remove(database);
+        } else {
+            newest.put(database, all.last().shown);
+        }
     }
 
     /** The newest of those states; null where no such watch is open. */
     Replica.@Nullable Shown newest(int database) {
-        Open all = open.isEmpty() ? null : open.get(database);
-        return all == null ? null : all.newest;
+        return newest.get(database);
     }
 
-    /** Forgets the states, because the group was failed over: other entries get those indexes. */
-    void forgetStates() {
-        open.replaceAll((_, all) -> new Open(all.clients, null));
+    /** Forgets all, because the group was failed over: other entries get those indexes. */
+    synchronized void clear() {
+        open.clear();
+        newest.clear();
     }
 }

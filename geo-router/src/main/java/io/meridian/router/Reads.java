@@ -45,6 +45,8 @@ final class Reads {
     // In which turn of the lane, and of which group, this node's replica was last read.
     private long readTurn = -1;
     private int readGroup;
+    // Takes the session out of the open watches of its group.
+    private Runnable endWatch = () -> {};
 
     Reads(RouterSession session, Router router, Lane lane, Promises promises) {
         this.session = session;
@@ -61,6 +63,7 @@ final class Reads {
         }
         waiting.clear();
         isAnyLong = false;
+        watchEnded();
     }
 
     /** How many reads have not been answered. */
@@ -177,6 +180,12 @@ final class Reads {
                 line.heapBytes(),
                 sink,
                 () -> line));
+    }
+
+    /** Notes that the session watches no keys any more. */
+    void watchEnded() {
+        endWatch.run();
+        endWatch = () -> {};
     }
 
     /** The state below which the session reads nothing for the sake of others, see {@link OpenWatches}; or null. */
@@ -299,6 +308,12 @@ final class Reads {
         Replica.Shown shown = answer.shown();
         if (shown != null) {
             floors().raise(wanted.route(), shown.incarnation(), shown.index());
+        }
+        if (shown != null && wanted.command().has(Flag.WATCHES) && answer.reply() instanceof Reply.Array) {
+            // The new one first, which is no older: so there is no moment without either.
+            Runnable before = endWatch;
+            endWatch = wanted.route().watches().add(wanted.databaseId(), shown);
+            before.run();
         }
         if (shown != null && hasRead(wanted, answer.reply())) {
             promises.lastRead()

@@ -82,7 +82,6 @@ public final class RouterSession implements Session {
         order.end();
         router.sessions().closed(this);
         reads.cancelAll();
-        var _ = transactions.unwatch();
         waits.cancelAll();
         subscriptions.endAll();
         tracking.end();

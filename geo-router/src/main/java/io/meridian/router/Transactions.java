@@ -81,9 +81,6 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         long generation;
         // Of keys that are about to be watched.
         long comingBytes;
-        // Takes the client out of the route's OpenWatches; null unless it is among them.
-        @Nullable
-        Runnable leave;
 
         boolean has(int number, Bytes key) {
             return watches.contains(new Transaction.Watch(number, key, 0));
@@ -200,7 +197,12 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
 
     void reset() {
         multi = null;
-        var _ = unwatch();
+        forgetWatches();
+    }
+
+    private void forgetWatches() {
+        watched = new Watched();
+        reads.watchEnded();
     }
 
     @Override
@@ -347,9 +349,6 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         if (here != null) {
             return note(here, line, number, into);
         }
-        if (into.leave == null) {
-            into.leave = home.watches().begin(login.databaseId());
-        }
         into.comingBytes = memory - into.memory();
         CompletableFuture<Reply> later = new CompletableFuture<>();
         reads.take(commands.require(line).spec(), line, home, new ReplySink() {
@@ -381,10 +380,7 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
 
     @Override
     public Reply unwatch() {
-        if (watched.leave != null) {
-            watched.leave.run();
-        }
-        watched = new Watched();
+        forgetWatches();
         return Reply.OK;
     }
 }

@@ -78,6 +78,11 @@ class AwaitedWatchTest extends BesideHome {
     void aWatchThatHasEndedHoldsNobodyBack(String end) {
         apply(3);
         replica.follow("home");
+        replica.serve(false);
+        session.lane().open(Frontend.RESP, new SilentConnection()).execute(Args.of("WATCH", "stays"), _ -> {});
+        answerWatchAtHome(3);
+        home.clear();
+        replica.serve(true);
         saw(4);
         send("WATCH k");
         time.pass(PATIENCE_MILLIS);
