@@ -71,11 +71,12 @@ final class WorkloadClient {
         }
     }
 
-    /** How often its session came to a node that had applied less than it had seen; for any thread. */
+    /** See {@link RovingSession#overRest}. */
     int overRest() {
         return session.overRest();
     }
 
+    /** How often its session came to a node that had applied less than it had seen; for any thread. */
     int movesAhead() {
         return session.movesAhead();
     }
