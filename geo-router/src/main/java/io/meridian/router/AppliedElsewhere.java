@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.Topology;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,9 @@ final class AppliedElsewhere implements Waits.Wait {
     private final Lane lane;
     private final GroupRoute route;
     private final long incarnation;
+    private final long epoch;
     private final long floor;
+    private final boolean hasWritesAtHome;
     private final Place place;
     private final Set<String> regions = new HashSet<>();
     private final CompletableFuture<Reply> later = new CompletableFuture<>();
@@ -42,21 +45,40 @@ final class AppliedElsewhere implements Waits.Wait {
         this.lane = lane;
         this.route = route;
         this.incarnation = floors.incarnation(route);
+        this.epoch = Router.epochOf(route.id(), router.topology());
+        this.hasWritesAtHome = hasWritesAtHome(router.topology(), route);
         this.floor = floors.index(route);
         this.place = place;
     }
 
+    /**
+     * Whether the home surely has what was acknowledged. A switch-over names the new home while the old voters still
+     * write: until it leads, all regions are asked, and one of those that have the writes is not counted.
+     */
+    private static boolean hasWritesAtHome(Topology topology, GroupRoute route) {
+        return !topology.record().getChange().getIsUnderWay()
+                || route.leader()
+                        .flatMap(topology::regionOf)
+                        .filter(region -> region.name().equals(route.homeRegion()))
+                        .isPresent();
+    }
+
     /** The count of regions as far as it is known without asking: this node's own, when it has applied it. */
     Reply known() {
-        boolean isBesideHome = !route.homeRegion().equals(router.region());
+        boolean isBesideHome = hasWritesAtHome && !route.homeRegion().equals(router.region());
         return reply(isBesideHome && isHere() ? 1 : 0);
     }
 
     private boolean isHere() {
         Replica own = route.replica();
+        return hasSameLog() && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
+    }
+
+    /** Whether this node has a replica in which the floor means the same entry. */
+    private boolean hasSameLog() {
         return !route.isRemote()
-                && own.isOf(incarnation)
-                && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
+                && route.replica().isOf(incarnation)
+                && route.replica().epoch() == epoch;
     }
 
     /** Of the replies for two groups of a database, the one that holds for both. */
@@ -79,7 +101,11 @@ final class AppliedElsewhere implements Waits.Wait {
      */
     CompletionStage<Reply> in(long wanted, long timeoutMillis) {
         long timeout = timeoutMillis > 0 ? timeoutMillis : router.requestTimeoutMillis();
-        for (NodeAddress learner : router.nodesBesideHome(route)) {
+        for (NodeAddress learner : router.topology().nodes()) {
+            if (!route.isOn(learner.id())
+                    || (hasWritesAtHome && learner.region().name().equals(route.homeRegion()))) {
+                continue;
+            }
             if (learner.id().name().equals(router.self()) && route.isRemote()) {
                 continue;
             }
@@ -94,7 +120,7 @@ final class AppliedElsewhere implements Waits.Wait {
     }
 
     private void lookHere(NodeAddress self, long wanted) {
-        if (isOver || route.isRemote() || !route.replica().isOf(incarnation)) {
+        if (isOver || !hasSameLog()) {
             return;
         }
         if (place == Place.MEMORY || route.replica().isOnDisk(floor)) {
@@ -112,22 +138,28 @@ final class AppliedElsewhere implements Waits.Wait {
         Runnable unknown = () -> lane.schedule(() -> ask(learner, wanted), RETRY_MILLIS);
         switch (place) {
             case MEMORY ->
-                router.peers().whenApplied(learner.id().name(), route.name(), incarnation, floor, arrived, unknown);
+                router.peers()
+                        .whenApplied(learner.id().name(), route.name(), incarnation, epoch, floor, arrived, unknown);
             case DISK ->
-                router.peers().whenOnDisk(learner.id().name(), route.name(), incarnation, floor, arrived, unknown);
+                router.peers()
+                        .whenOnDisk(learner.id().name(), route.name(), incarnation, epoch, floor, arrived, unknown);
         }
     }
 
     private void arrived(NodeAddress learner, long wanted) {
         regions.add(learner.region().name());
-        if (regions.size() >= wanted) {
+        if (count() >= wanted) {
             end();
         }
     }
 
+    private int count() {
+        return hasWritesAtHome ? regions.size() : Math.max(0, regions.size() - 1);
+    }
+
     private void end() {
         cancel();
-        later.complete(reply(regions.size()));
+        later.complete(reply(count()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
+import io.meridian.router.topology.GroupId;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +44,8 @@ public final class Errands {
      *     have been applied, or may be later
      */
     public Done run(String group, int database, Args line) throws InterruptedException, TimeoutException {
-        GroupRoute route =
-                router.findRoute(group).orElseThrow(() -> new TimeoutException("this node has no replica of " + group));
+        GroupRoute route = router.findRoute(group)
+                .orElseThrow(() -> new TimeoutException("this node has no route to group " + group + " yet"));
         long endNanos = router.nanos() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
         sequence++;
         while (true) {
@@ -85,6 +86,7 @@ public final class Errands {
      */
     public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
         Set<String> arrived = ConcurrentHashMap.newKeySet();
+        long epoch = Router.epochOf(GroupId.parse(entry.group()), router.topology());
         CountDownLatch left = new CountDownLatch(nodes.size());
         for (String node : nodes) {
             router.peers()
@@ -92,6 +94,7 @@ public final class Errands {
                             node,
                             entry.group(),
                             entry.incarnation(),
+                            epoch,
                             entry.index(),
                             () -> {
                                 arrived.add(node);

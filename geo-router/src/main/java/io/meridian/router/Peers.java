@@ -37,14 +37,16 @@ public interface Peers {
      * Asks whether the other node has applied the index.
      *
      * @param incarnation the index's: a replica of another one has not applied it; 0 for not known
+     * @param epoch the index's: a replica of another one may have another entry there, and has not applied it
      * @param arrived called once it has
      * @param unknown called instead when that takes too long, or it cannot be asked; possibly from within here
      */
-    void whenApplied(String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown);
+    void whenApplied(
+            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown);
 
     /** Asks in the same way whether the other node has applied the index, and has it on its disk. */
     default void whenOnDisk(
-            String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
         unknown.run();
     }
 

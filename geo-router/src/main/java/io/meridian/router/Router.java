@@ -13,7 +13,6 @@ import io.meridian.engine.value.StringValue;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.GroupId;
-import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
@@ -336,13 +335,6 @@ public final class Router {
     /** The region of a node that has answered for a group; the group's home for one that is no member any more. */
     String regionOf(String node, GroupRoute route) {
         return topology.regionOf(node).map(RegionId::name).orElseGet(route::homeRegion);
-    }
-
-    /** The nodes outside of a group's home region that have a replica of it. */
-    List<NodeAddress> nodesBesideHome(GroupRoute route) {
-        return topology.nodes().stream()
-                .filter(node -> !node.region().name().equals(route.homeRegion()) && route.isOn(node.id()))
-                .toList();
     }
 
     /** What all clients of this node have sent, were sent, and have run. */

@@ -77,7 +77,13 @@ abstract class BesideHome {
 
         @Override
         public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                String node,
+                String group,
+                long incarnation,
+                long epoch,
+                long index,
+                Runnable arrived,
+                Runnable unknown) {
             asked.add(node + " " + index);
             if (asked.size() < 3) {
                 unknown.run();

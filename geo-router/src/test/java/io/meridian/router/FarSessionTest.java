@@ -147,7 +147,13 @@ class FarSessionTest {
 
         @Override
         public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                String node,
+                String group,
+                long incarnation,
+                long epoch,
+                long index,
+                Runnable arrived,
+                Runnable unknown) {
             throw new IllegalStateException("no question was expected");
         }
     }

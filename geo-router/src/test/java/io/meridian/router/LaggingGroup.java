@@ -136,7 +136,13 @@ final class LaggingGroup {
 
             @Override
             public void whenApplied(
-                    String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                    String node,
+                    String group,
+                    long incarnation,
+                    long epoch,
+                    long index,
+                    Runnable arrived,
+                    Runnable unknown) {
                 time.after(WAY_NANOS, () -> {
                     var _ = node(node)
                             .whenApplied(

@@ -53,7 +53,13 @@ final class MeteringFromAfarTest {
 
         @Override
         public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                String node,
+                String group,
+                long incarnation,
+                long epoch,
+                long index,
+                Runnable arrived,
+                Runnable unknown) {
             unknown.run();
         }
     }

@@ -413,7 +413,13 @@ class OutboxOrderTest {
 
         @Override
         public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                String node,
+                String group,
+                long incarnation,
+                long epoch,
+                long index,
+                Runnable arrived,
+                Runnable unknown) {
             throw new IllegalStateException("no question was expected");
         }
     }

@@ -68,7 +68,13 @@ abstract class WaitingNode {
 
         @Override
         public void whenApplied(
-                String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+                String node,
+                String group,
+                long incarnation,
+                long epoch,
+                long index,
+                Runnable arrived,
+                Runnable unknown) {
             unknown.run();
         }
     }

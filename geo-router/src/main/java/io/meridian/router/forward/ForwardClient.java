@@ -74,24 +74,26 @@ public final class ForwardClient implements Peers, AutoCloseable {
 
     @Override
     public void whenApplied(
-            String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
         var _ = link(node)
-                .send(applied(group, incarnation, index, false), new ForwardLink.AppliedCall(arrived, unknown));
+                .send(applied(group, incarnation, epoch, index, false), new ForwardLink.AppliedCall(arrived, unknown));
     }
 
     @Override
     public void whenOnDisk(
-            String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
         var _ = link(node)
-                .send(applied(group, incarnation, index, true), new ForwardLink.AppliedCall(arrived, unknown));
+                .send(applied(group, incarnation, epoch, index, true), new ForwardLink.AppliedCall(arrived, unknown));
     }
 
-    private static ForwardRequest.Builder applied(String group, long incarnation, long index, boolean onDisk) {
+    private static ForwardRequest.Builder applied(
+            String group, long incarnation, long epoch, long index, boolean onDisk) {
         return ForwardRequest.newBuilder()
                 .setApplied(AppliedRequest.newBuilder()
                         .setGroup(group)
                         .setIndex(index)
                         .setIncarnation(incarnation)
+                        .setEpoch(epoch)
                         .setOnDisk(onDisk));
     }
 

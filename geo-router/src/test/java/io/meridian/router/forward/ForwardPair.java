@@ -194,8 +194,13 @@ final class ForwardPair implements AutoCloseable {
     }
 
     CompletableFuture<Boolean> whenApplied(long incarnation, long index) {
+        return whenApplied(incarnation, replica.epoch(), index);
+    }
+
+    CompletableFuture<Boolean> whenApplied(long incarnation, long epoch, long index) {
         CompletableFuture<Boolean> later = new CompletableFuture<>();
-        client.whenApplied("us-1", GROUP, incarnation, index, () -> later.complete(true), () -> later.complete(false));
+        client.whenApplied(
+                "us-1", GROUP, incarnation, epoch, index, () -> later.complete(true), () -> later.complete(false));
         // Before the client gives up by itself, which would look the same.
         return later.orTimeout(50, TimeUnit.SECONDS);
     }
@@ -203,7 +208,8 @@ final class ForwardPair implements AutoCloseable {
     /** Whether the other node says that it has the index on its disk. */
     CompletableFuture<Boolean> whenOnDisk(long index) {
         CompletableFuture<Boolean> later = new CompletableFuture<>();
-        client.whenOnDisk("us-1", GROUP, 0, index, () -> later.complete(true), () -> later.complete(false));
+        client.whenOnDisk(
+                "us-1", GROUP, 0, replica.epoch(), index, () -> later.complete(true), () -> later.complete(false));
         return later.orTimeout(50, TimeUnit.SECONDS);
     }
 

@@ -308,6 +308,20 @@ class ForwardTest {
         }
     }
 
+    /** After a fail-over it has other entries at the same indexes: WAIT would confirm a write that is lost. */
+    @Test
+    void aReplicaOfAnotherEpochHasNotAppliedAnIndex() throws Exception {
+        try (ForwardPair pair = new ForwardPair()) {
+            long incarnation = pair.replica.incarnation();
+
+            assertThat(pair.whenApplied(incarnation, pair.replica.epoch() + 1, 1)
+                            .get())
+                    .isFalse();
+            assertThat(pair.whenApplied(incarnation, pair.replica.epoch(), 1).get())
+                    .isTrue();
+        }
+    }
+
     @Test
     void theRepliesOfABundleNeverExceedAMessage() throws Exception {
         try (ForwardPair pair = new ForwardPair()) {

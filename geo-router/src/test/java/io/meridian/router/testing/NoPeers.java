@@ -36,7 +36,7 @@ public class NoPeers implements Peers {
 
     @Override
     public void whenApplied(
-            String node, String group, long incarnation, long index, Runnable arrived, Runnable unknown) {
+            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
         throw new IllegalStateException("no node " + node + " to ask for " + Bytes.of(group));
     }
 }
