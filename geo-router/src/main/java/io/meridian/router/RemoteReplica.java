@@ -152,7 +152,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     void beginAnew() {
         link.beginAnew(() -> {
             Sight before = sight;
-            sight = new Sight("", before.view(), before.heardNanos(), 0, before.incarnation(), before.residences());
+            sight = new Sight("", before.view(), before.heardNanos(), 0, before.incarnation(), Map.of());
             forgetIndexes();
         });
     }

@@ -7,6 +7,8 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
 import io.meridian.proto.News;
 import io.meridian.proto.NewsRequest;
 import io.meridian.proto.TopologyRecord;
@@ -233,6 +235,23 @@ final class ProvidedTest {
 
         assertThat(provider()).isEmpty();
         assertThat(router.leaderOf("us/0")).isEmpty();
+    }
+
+    /** Else this node would go on sending the database to a group that does not have it. */
+    @Test
+    void aMoveThatAFailOverMayHaveLostIsForgotten() {
+        Layout first = router.layouts().now(0);
+        Layout moved = new Layout(first.generation() + 1, "us/0", List.of(), List.of());
+        replica("near").reside(new Residence("us/0", moved, moved, Residence.Stage.SETTLED, 1, 0));
+        passSeconds(3);
+        assertThat(router.layouts().now(0)).isEqualTo(moved);
+        TopologyRecord.Builder failedOver = limited.record().toBuilder();
+        failedOver.getGroupsBuilder(0).getLineageBuilder().getEpochBuilder().setNumber(9);
+
+        router.topology(new Topology(failedOver.build()));
+        passSeconds(2);
+
+        assertThat(router.layouts().now(0)).isEqualTo(first);
     }
 
     /** Else all nodes without a replica would be taken out of service together, for the sake of one group. */
