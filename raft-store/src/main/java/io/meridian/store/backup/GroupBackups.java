@@ -87,7 +87,7 @@ public final class GroupBackups {
                 files);
         headway.tell("deleting what is kept no longer", 0, 0);
         try {
-            Retention.enforce(files, backup, policy.keep());
+            Retention.enforce(files, backup, policy);
         } catch (IOException failed) {
             LOG.warn("old backups stay in {} until after the next one: {}", files, FileTrouble.text(failed));
         }

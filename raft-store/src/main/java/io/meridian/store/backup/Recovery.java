@@ -105,7 +105,11 @@ public final class Recovery {
         completeBackup();
         long lastIndex =
                 goal.isJustTheBackup() ? index : goal.index().orElse(reach.end().index());
-        boolean isAtEnd = applyArchive(archive.legs(backup.position(), reach.end()), lastIndex, goal.lastMillis());
+        List<Archive.Leg> legs = archive.legs(backup.position(), reach.end());
+        boolean isAtEnd = applyArchive(legs, lastIndex, goal.lastMillis());
+        if (!isAtEnd) {
+            requirePassedOnce(legs, goal.lastMillis());
+        }
         long millis = state.epochMillis() - state.aheadMillis();
         long knownMillis = Math.max(millis, backup.millis());
         if (goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis) {
@@ -116,6 +120,21 @@ public final class Recovery {
         String digest = index == backup.position().index() ? backup.digest() : digest();
         Optional<String> damage = goal.equals(Goal.NEWEST) ? found.damageAfter(backup) : Optional.empty();
         return new Recovered(state, backup, index, millis, digest, found.databases(backup.incarnation()), damage);
+    }
+
+    /** Refuses a time to which the calendar came back after the applied entries: only the operator knows which is meant. */
+    private void requirePassedOnce(List<Archive.Leg> legs, long millis) throws UnusableException {
+        for (Archive.Leg leg : legs.reversed()) {
+            // A piece with nothing but Raft's own entries has no time.
+            long pieceMillis = leg.piece().lastMillis();
+            if (leg.lastIndex() > index + 1 && pieceMillis > 0 && pieceMillis <= millis) {
+                throw new UnusableException("a clock was set, so that the archive in " + files + " has passed "
+                        + Instant.ofEpochMilli(millis)
+                        + " twice. Choose another time, or restore this group by --index "
+                        + index + " for the first pass, or by --index " + leg.lastIndex() + " for "
+                        + Instant.ofEpochMilli(pieceMillis) + " of the last");
+            }
+        }
     }
 
     private void completeBackup() throws IOException {

@@ -14,17 +14,18 @@ final class Retention {
 
     private Retention() {}
 
-    /** @param newest a backup that has just been made; it stays, and its time counts as now */
-    static void enforce(GroupFiles files, Backup newest, Duration keep) throws IOException {
+    /** @param newest a backup that has just been made; it stays */
+    static void enforce(GroupFiles files, Backup newest, BackupPolicy policy) throws IOException {
         Inventory found = Inventory.read(files);
-        long horizon = newest.millis() - keep.toMillis();
+        long horizon =
+                trustedMillis(found, newest, policy.interval()) - policy.keep().toMillis();
         for (long incarnation : found.incarnations()) {
             if (incarnation == newest.incarnation()) {
                 // The first moment that is kept needs a backup from before it.
                 Optional<Backup> first = found.best(reach -> reach.backup().incarnation() == incarnation
                                 && reach.backup().millis() <= horizon)
                         .map(Inventory.Reach::backup);
-                delete(files, found, incarnation, horizon, first);
+                delete(files, found, incarnation, new Kept(horizon, newest.millis(), first));
                 List<EpochNote> notes = found.notes(incarnation);
                 for (EpochNote note : notes) {
                     if (notes.stream().anyMatch(note::isOutdatedBy)) {
@@ -32,7 +33,7 @@ final class Retention {
                     }
                 }
             } else if (found.lastMillis(incarnation) <= horizon) {
-                delete(files, found, incarnation, horizon, Optional.empty());
+                delete(files, found, incarnation, new Kept(horizon, newest.millis(), Optional.empty()));
                 for (EpochNote note : found.notes(incarnation)) {
                     files.delete(note.name());
                 }
@@ -45,12 +46,40 @@ final class Retention {
         }
     }
 
-    private static void delete(
-            GroupFiles files, Inventory found, long incarnation, long horizon, Optional<Backup> spared)
-            throws IOException {
+    /**
+     * The time that counts as now: the newest backup's, but at most an interval after the one before. So a clock that
+     * leaps ahead deletes no more than usual, unless it is still wrong at the next backup.
+     */
+    private static long trustedMillis(Inventory found, Backup newest, Duration interval) {
+        long beforeMillis = found.incarnations().stream()
+                .flatMap(incarnation -> found.backups(incarnation).stream())
+                .mapToLong(Backup::millis)
+                .filter(millis -> millis < newest.millis())
+                .max()
+                .orElse(newest.millis());
+        return Math.min(newest.millis(), beforeMillis + interval.toMillis());
+    }
+
+    /**
+     * The time that is kept.
+     *
+     * @param first the backup from before the horizon that its first moment needs
+     */
+    private record Kept(long horizon, long nowMillis, Optional<Backup> first) {
+        /** What a wrong clock has dated in the future is as old as its place in the log says. */
+        boolean includes(long millis, long index) {
+            boolean isMisdated = millis > nowMillis
+                    && first.filter(backup -> index <= backup.position().index())
+                            .isPresent();
+            return millis > horizon && !isMisdated;
+        }
+    }
+
+    private static void delete(GroupFiles files, Inventory found, long incarnation, Kept kept) throws IOException {
         long neededAfter = Long.MAX_VALUE;
         for (Backup backup : found.backups(incarnation)) {
-            if (backup.millis() > horizon || spared.equals(Optional.of(backup))) {
+            if (kept.includes(backup.millis(), backup.position().index())
+                    || kept.first().equals(Optional.of(backup))) {
                 neededAfter = Math.min(neededAfter, backup.position().index());
             } else {
                 for (String name : backup.files()) {
@@ -59,7 +88,8 @@ final class Retention {
             }
         }
         for (Piece piece : found.pieces(incarnation)) {
-            if (piece.last().index() <= neededAfter && piece.lastMillis() <= horizon) {
+            if (piece.last().index() <= neededAfter
+                    && !kept.includes(piece.lastMillis(), piece.last().index())) {
                 files.delete(piece.name());
             }
         }

@@ -191,6 +191,45 @@ final class GroupBackupsTest {
         assertThat(reaches().getFirst().untilMillis()).isEqualTo(history.calendarMillis());
     }
 
+    /** Else all that was written after a clock had been ahead would be left out, without a word. */
+    @Test
+    void aTimeThatTheCalendarHasPassedTwiceIsNotGuessed() throws IOException {
+        Leader leader = new Leader(history);
+        long beforeLeap = history.appliedIndex();
+        history.pass(Duration.ofHours(1));
+        leader.write(1);
+        history.append(
+                writer -> writer.add(new Section.Calendar(Duration.ofHours(1).toMillis())));
+        leader.write(3);
+
+        refuses(at(history.calendarMillis()), "--index " + beforeLeap);
+        refuses(at(history.calendarMillis()), "--index " + history.appliedIndex());
+    }
+
+    @Test
+    void aLeapOfTheCalendarDeletesNoBackupAndKeepsNoneForEver() throws IOException {
+        Leader leader = new Leader(history);
+        long early = history.appliedIndex();
+        history.pass(Duration.ofDays(1));
+        leader.write(1);
+        Duration leap = Duration.ofDays(365);
+        history.pass(leap);
+        leader.write(1);
+        recovers(Goal.ofIndex(early), history, early);
+
+        history.append(writer -> writer.add(new Section.Calendar(leap.toMillis())));
+        for (int day = 0; day < 5; day++) {
+            history.pass(Duration.ofDays(1));
+            leader.write(1);
+        }
+
+        assertThat(reaches()).allMatch(reach -> reach.backup().millis() <= history.calendarMillis());
+        long oldest = reaches().getFirst().backup().position().index();
+        assertThat(Inventory.read(files).pieces(1))
+                .allMatch(piece -> piece.last().index() > oldest);
+        recovers(Goal.ofIndex(oldest), history, oldest);
+    }
+
     @Test
     void aPieceIsSentWhenItIsFullOrItsTimeHasComeAndLargeStatesAreCutIntoParts() throws IOException {
         Leader leader = new Leader(history);
