@@ -87,7 +87,7 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
             long incarnation,
             Map<Integer, Residence> residences) {}
 
-    /** The same action may wait twice: so these are no records. */
+    /** Not records: two waits with the same action must stay distinct in a set. */
     private static final class Watcher {
         final Runnable action;
 
@@ -180,8 +180,8 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
         toldIndex = before.provider().isEmpty() ? news.getIndex() : Math.max(toldIndex, news.getIndex());
         if (news.hasView()) {
             if (before.provider().isEmpty()) {
-                // Clients may have come to this group while nobody told of it. Before it is live, so that no later one
-                // is met.
+                // Effects were missed while there was no provider. Say so before going live, so that clients who come
+                // afterwards are not told of a gap.
                 missed.run();
             }
             // The users first: a client that waits for the index goes on by them.

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class Store implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
     /** Tells an operator what a group without a leader lacks. */
-    static final String MOST_MUST_RUN = " (more than half of its region's nodes must run)";
+    static final String MOST_MUST_RUN = " (more than half of its voters must run)";
 
     /** Election timeouts that a write to the disk may take: an entry has up to 64 MiB, and others write too. */
     private static final int HANGING_TIMEOUTS = 3;

@@ -379,7 +379,7 @@ public final class TopologyEdit {
         }
     }
 
-    /** Begins a move, or says something else of the one that is under way. */
+    /** Begins a move, or replaces the record of the one under way, as to cancel it. */
     public void move(MoveRecord move) {
         next.setMove(move.getSince() == 0 ? move.toBuilder().setSince(version).build() : move);
     }

@@ -122,7 +122,7 @@ public final class Recovery {
         return new Recovered(state, backup, index, millis, digest, found.databases(backup.incarnation()), damage);
     }
 
-    /** Refuses a time to which the calendar came back after the applied entries: only the operator knows which is meant. */
+    /** Refuses a time that the calendar has passed again later: only the operator knows which pass is meant. */
     private void requirePassedOnce(List<Archive.Leg> legs, long millis) throws UnusableException {
         for (Archive.Leg leg : legs.reversed()) {
             // A piece with nothing but Raft's own entries has no time.

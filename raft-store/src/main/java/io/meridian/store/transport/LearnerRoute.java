@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It begins straight, and goes through the relay once an empty parcel has come back that way in time. When the relay
  * fails it or is slow, all calls that went there fail, and the route is straight again: Raft repeats what is missing.
- * A learner that falls far behind the others leaves the common way, also if it is the relay. One that a relay fails
- * twice, while that feeds nobody else, takes its place.
+ * A learner that falls far behind is sent its entries straight, even if it is the relay. If the relay fails twice for
+ * one learner and serves no other, that learner becomes the relay.
  */
 final class LearnerRoute implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LearnerRoute.class);

@@ -21,7 +21,7 @@ public record Outcome(State state, String message, Optional<Table> table, long d
 
     /** What has become of an order. */
     public enum State {
-        /** Nothing was changed, and nothing will be. */
+        /** Nothing more will be done. Nothing was changed, unless the message tells of an order that ended half way. */
         REFUSED,
         UNDER_WAY,
         DONE,

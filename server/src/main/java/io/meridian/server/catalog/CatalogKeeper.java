@@ -273,7 +273,10 @@ public final class CatalogKeeper implements AutoCloseable {
         });
     }
 
-    /** Nobody tells a node that was removed, nor one that has seeded itself with other nodes than the cluster's. */
+    /**
+     * Asks another node for the topology while a replica here is stale: nobody sends it to a node that was removed, or
+     * that was seeded with other nodes.
+     */
     private void askWhereStale() {
         List<NodeId> others = others(topology());
         List<Replica> replicas = store.replicas();

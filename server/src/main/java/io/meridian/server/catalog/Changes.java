@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Makes changes of the topology: one at a time, and none that would cost a group its majority. */
 record Changes(CatalogKeeper keeper) {
-    /** The part of its limit beyond it that a node may be given: evictions or removals bring it back. */
+    /** A change may put a node over its memory limit by a quarter; evictions or removals bring it back. */
     private static final int OVERFULL_PART = 4;
 
     /**
@@ -136,7 +136,7 @@ record Changes(CatalogKeeper keeper) {
                         + ", which keeps the catalog");
     }
 
-    /** A version that has no catalog would stop at the entry. */
+    /** Refuses while a connected node answers no survey: a release without the catalog would stop at its entry. */
     private void requireUnderstood(Survey survey) throws RefusedException {
         for (NodeAddress node : survey.topology().nodes()) {
             if (!survey.answers(node.id()) && keeper.isConnected(node.id())) {

@@ -56,8 +56,8 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
             TopologyEdit edit = new TopologyEdit(now);
             boolean isCatalogLost = lost.contains(now.catalogGroup());
             if (isCatalogLost) {
-                // No log puts these in order. By the clock a later fail-over wins over one that was given up half way,
-                // and by chance no two have the same version.
+                // The catalog's log is lost, so nothing orders this version. The wall clock makes a later fail-over
+                // outrank an abandoned one; the random part keeps two from being equal.
                 edit.skipToVersion(Math.max(now.version() + VERSIONS_LEFT_OUT, System.currentTimeMillis() * 1_000)
                         + ThreadLocalRandom.current().nextLong(VERSIONS_LEFT_OUT));
             }
