@@ -3,6 +3,7 @@ package io.meridian.store.backup;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,11 +52,14 @@ final class Retention {
      * leaps ahead deletes no more than usual, unless it is still wrong at the next backup.
      */
     private static long trustedMillis(Inventory found, Backup newest, Duration interval) {
+        // The one before by the log, if there is one: by date it may be one of an earlier leap.
         long beforeMillis = found.incarnations().stream()
                 .flatMap(incarnation -> found.backups(incarnation).stream())
-                .mapToLong(Backup::millis)
-                .filter(millis -> millis < newest.millis())
-                .max()
+                .filter(backup -> !backup.id().equals(newest.id()))
+                .max(Comparator.comparing((Backup backup) -> backup.incarnation() == newest.incarnation())
+                        .thenComparing(Backup::position)
+                        .thenComparingLong(Backup::millis))
+                .map(Backup::millis)
                 .orElse(newest.millis());
         return Math.min(newest.millis(), beforeMillis + interval.toMillis());
     }

@@ -4,7 +4,6 @@ package io.meridian.store.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -181,8 +180,7 @@ final class GroupBackupsTest {
     void aTimeIsOneOfTheCalendarAlsoWhereTheGroupsTimeIsAhead() throws IOException {
         Leader leader = new Leader(history);
         history.pass(Duration.ofHours(1));
-        history.append(
-                writer -> writer.add(new Section.Calendar(Duration.ofHours(1).toMillis())));
+        history.setCalendarBack(Duration.ofHours(1));
         long told = history.appliedIndex();
         leader.write(3);
 
@@ -198,8 +196,7 @@ final class GroupBackupsTest {
         long beforeLeap = history.appliedIndex();
         history.pass(Duration.ofHours(1));
         leader.write(1);
-        history.append(
-                writer -> writer.add(new Section.Calendar(Duration.ofHours(1).toMillis())));
+        history.setCalendarBack(Duration.ofHours(1));
         leader.write(3);
 
         refuses(at(history.calendarMillis()), "--index " + beforeLeap);
@@ -217,7 +214,13 @@ final class GroupBackupsTest {
         leader.write(1);
         recovers(Goal.ofIndex(early), history, early);
 
-        history.append(writer -> writer.add(new Section.Calendar(leap.toMillis())));
+        history.setCalendarBack(leap);
+        leader.write(1);
+        history.pass(leap.plusHours(1));
+        leader.write(1);
+        recovers(Goal.ofIndex(early), history, early);
+
+        history.setCalendarBack(leap.multipliedBy(2));
         for (int day = 0; day < 5; day++) {
             history.pass(Duration.ofDays(1));
             leader.write(1);

@@ -125,6 +125,11 @@ final class History implements Source {
         nowMillis += time.toMillis();
     }
 
+    /** Says in an entry that the calendar is so far behind the group's time from now on. */
+    void setCalendarBack(Duration inAll) {
+        append(writer -> writer.add(new Section.Calendar(inAll.toMillis())));
+    }
+
     /** Cuts off all entries. */
     void cut() {
         firstIndex = log.size() + 1L;
