@@ -120,10 +120,10 @@ final class AppliedElsewhere implements Waits.Wait {
     }
 
     private void lookHere(NodeAddress self, long wanted) {
-        if (isOver || !hasSameLog()) {
+        if (isOver || route.isRemote() || !route.replica().isOf(incarnation)) {
             return;
         }
-        if (place == Place.MEMORY || route.replica().isOnDisk(floor)) {
+        if (isHere()) {
             arrived(self, wanted);
         } else {
             lane.schedule(() -> lookHere(self, wanted), RETRY_MILLIS);

@@ -252,6 +252,13 @@ final class ProvidedTest {
         passSeconds(2);
 
         assertThat(router.layouts().now(0)).isEqualTo(first);
+
+        // And so by the node whose replica has the move, and has not left the old epoch yet.
+        Router near = Objects.requireNonNull(providers.get("near"));
+        near.layouts().tend();
+        assertThat(near.layouts().now(0)).isEqualTo(moved);
+        near.topology(new Topology(failedOver.build()));
+        assertThat(near.layouts().now(0)).isEqualTo(first);
     }
 
     /** Else all nodes without a replica would be taken out of service together, for the sake of one group. */

@@ -20,6 +20,21 @@ class SwitchOverWaitTest extends BesideHome {
     }
 
     @Test
+    void thisNodeCountsOnceItsReplicaHasEnteredTheEpoch() {
+        apply(2);
+        saw(2);
+        replica.epoch(1);
+
+        send("WAIT 1 500");
+        time.pass(3 * AppliedElsewhere.RETRY_MILLIS);
+        assertThat(replies).isEmpty();
+
+        replica.epoch(0);
+        time.pass(AppliedElsewhere.RETRY_MILLIS);
+        assertThat(replies).containsExactly(Reply.ONE.toString());
+    }
+
+    @Test
     void theRegionThatStillWritesIsNoSecondCopy() {
         apply(2);
         saw(2);

@@ -369,7 +369,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is not applied here yet", leaderOf(replica));
                 } else if (request.getOnDisk() && !replica.isOnDisk(index)) {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is not on the disk here yet", "");
-                } else if (replica.epoch() != request.getEpoch()) {
+                } else if (request.hasEpoch() && replica.epoch() != request.getEpoch()) {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is of another epoch", "");
                 } else if (replica.isOf(request.getIncarnation())) {
                     answer(id, Answer.newBuilder().setIndex(index).build());

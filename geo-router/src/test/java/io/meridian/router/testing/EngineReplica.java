@@ -67,6 +67,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     private volatile long visible;
     private volatile String noWrites = "";
     private volatile long incarnation = INCARNATION;
+    private volatile long epoch;
     private volatile int groupLevel = GroupLevels.BASE;
     private volatile List<String> awaited = List.of();
     private volatile long stalenessMillis;
@@ -188,6 +189,15 @@ public final class EngineReplica implements Replica, AutoCloseable {
                 throw new AssertionError(reason);
             }
         });
+    }
+
+    public void epoch(long to) {
+        epoch = to;
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
     }
 
     /** What it says that it holds of database 0. */
