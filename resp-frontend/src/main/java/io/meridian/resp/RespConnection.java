@@ -247,6 +247,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     void pause() {
         if (!stage.isOver()) {
             stage = InputStage.PAUSED;
+            if (output().isBlocked()
+                    && !input.isLong()
+                    && Objects.requireNonNull(session).queuedBytes() == 0) {
+                // The client may read only once it has written all. Room that is not used yet must not wait for that.
+                room.release();
+            }
             readOrNot();
         }
     }
@@ -355,9 +361,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         readOrNot();
     }
 
-    /**
-     * Takes one piece of the waiting input, as if it had just been read; the next one after other connections' turn.
-     */
+    /** Takes one piece of the waiting input, as if just read; the next one after other connections' turn. */
     private void takeWaiting(ChannelHandlerContext open) {
         if (isStopped(open)) {
             waiting.clear();

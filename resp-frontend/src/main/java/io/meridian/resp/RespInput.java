@@ -159,7 +159,7 @@ final class RespInput {
     void trim() {
         if (start == end) {
             forget();
-        } else if (array.length > 2 * RequestRoom.SHORT_BYTES_MAX && neededBytes() <= RequestRoom.SHORT_BYTES_MAX) {
+        } else if (isLong() && neededBytes() <= RequestRoom.SHORT_BYTES_MAX) {
             array = Arrays.copyOfRange(array, start, end);
             end -= start;
             start = 0;
@@ -179,6 +179,11 @@ final class RespInput {
     /** How many bytes have come of commands that were not taken; from any thread, and so not exact. */
     int waitingBytes() {
         return Math.max(0, end - start);
+    }
+
+    /** Whether more is kept than the beginning of a long command, which comes before there is room for it. */
+    boolean isLong() {
+        return array.length > 2 * RequestRoom.SHORT_BYTES_MAX;
     }
 
     /** Bytes of the array that holds commands which were not taken. */

@@ -62,7 +62,8 @@ final class StallWatch {
         if (output.isCut()) {
             return;
         }
-        boolean isInTheWay = connection.isInTheWay();
+        // One that is not read from cannot complete anything: it is told of the limit that it has met.
+        boolean isInTheWay = connection.isInTheWay() && !connection.isHeldBack();
         // Clients that have not authenticated must not fill the log.
         LOG.atLevel(connection.isTrusted() ? Level.WARN : Level.DEBUG)
                 .log(

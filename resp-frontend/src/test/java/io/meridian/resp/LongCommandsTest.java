@@ -191,6 +191,34 @@ class LongCommandsTest {
         end(silent, next);
     }
 
+    /** It writes its whole pipeline first, so it could not use the room before it has written all. */
+    @Test
+    void whoDoesNotReadYetGivesUpItsTurnForRoom() {
+        SlowChannel first = connect();
+        send(first, SET);
+        isAnswered(first, "+OK\r\n");
+        send(first, HALF);
+        SlowChannel writing = new SlowChannel(time, LIMITS, resp.node().router(), new InputBudget(ROOM, ROOM));
+        // Behind a write, the read is answered when the long command has asked for room already.
+        writing.send("SET a 1\r\nGET k\r\n" + SET.substring(0, 1000));
+        RespFixture.eventually("the reply is not read", () -> {
+            writing.runPendingTasks();
+            return !writing.isWritable();
+        });
+        send(writing, SET.substring(1000) + "PING\r\n");
+        send(first, REST);
+        isAnswered(first, "+OK\r\n+OK\r\n");
+
+        writing.runPendingTasks();
+        assertThat(heldBytes()).isZero();
+        send(first, SET);
+        isAnswered(first, "+OK\r\n+OK\r\n+OK\r\n");
+
+        writing.take(1 << 20);
+        isAnswered(writing, "v\r\n+OK\r\n+PONG\r\n");
+        end(first, writing);
+    }
+
     /** Its time begins when it is read. */
     @Test
     void whoWaitsForRoomIsNotSilent() {
