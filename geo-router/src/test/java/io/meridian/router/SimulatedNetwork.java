@@ -141,7 +141,13 @@ final class SimulatedNetwork {
 
             @Override
             public void whenApplied(
-                    String to, String name, long incarnation, long index, Runnable arrived, Runnable unknown) {}
+                    String to,
+                    String name,
+                    long incarnation,
+                    long epoch,
+                    long index,
+                    Runnable arrived,
+                    Runnable unknown) {}
         };
     }
 

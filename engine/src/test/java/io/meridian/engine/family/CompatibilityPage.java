@@ -39,7 +39,7 @@ final class CompatibilityPage {
         | work of one transaction, counted in elements visited (a long string counts as several); the commands behind the limit are not run, and are answered with an error | 67,108,864 |  |
         | a transaction, its watched keys among its bytes; each command and key counts 64 bytes more | 64 MiB | `limits.http-body-bytes`, up to 70 MiB of it; a 64th of a heap below 4 GiB, but no less than a command, and 21 MiB in the demo |
         | replies that a client leaves unread; with more, or with any once it has ended its side or sent QUIT, it is disconnected when it has read nothing for 10 s. From 1 MiB on none of its commands is taken until it reads, so that only the replies to those taken before can come to more: most clients that do not read wait, and stay connected. Before it has authenticated, a client is disconnected with 32 KiB unread, at once | 64 MiB | `limits.output-bytes-per-connection` |
-        | what a client sends meanwhile, such as the rest of a pipeline that it writes before it reads (`client-query-buffer-limit`); with more, it gets an error behind the replies when it reads nothing for 10 s | 256 MiB | `limits.input-bytes-per-connection` |
+        | what a client sends meanwhile, such as the rest of a pipeline that it writes before it reads (`client-query-buffer-limit`); with more, it gets an error behind the replies when it reads nothing for 10 to 20 s. Where many together fill their part, they wait, and are cut off one by one until the rest fits | 256 MiB; of all clients a quarter of the heap, in the demo 57 MiB | `limits.input-bytes-per-connection` |
 
         Beyond `limits.maxmemory`, commands that take memory are refused with `OOM`, see [operations.md](operations.md).
         """;
