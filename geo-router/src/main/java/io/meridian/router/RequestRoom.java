@@ -11,8 +11,8 @@ import java.util.TreeSet;
  *
  * <p>A connection asks before it reads on, and does not read while it waits. Room is given in the order in which
  * connections began to ask. The first of them gets whatever it asks for, also beyond the bound: so one can always
- * finish, however much the others hold of what they have not ended, and each becomes the first in its turn. Safe for
- * any thread.
+ * finish, however much the others hold of what they have not ended, and each that keeps asking becomes the first in its
+ * turn. Safe for any thread.
  */
 public final class RequestRoom {
     /** A request up to this size takes no room: as much as is read at once anyway. */

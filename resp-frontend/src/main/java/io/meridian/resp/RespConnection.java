@@ -249,7 +249,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
             stage = InputStage.PAUSED;
             if (output().isBlocked()
                     && !input.isLong()
-                    && Objects.requireNonNull(session).queuedBytes() == 0) {
+                    && Objects.requireNonNull(session).queuedBytes() <= RequestRoom.SHORT_BYTES_MAX) {
                 // The client may read only once it has written all. Room that is not used yet must not wait for that.
                 room.release();
             }

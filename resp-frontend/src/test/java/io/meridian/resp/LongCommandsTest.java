@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients whose long commands together need more room than there is; where time matters, on a clock that the test
@@ -192,20 +194,21 @@ class LongCommandsTest {
     }
 
     /** It writes its whole pipeline first, so it could not use the room before it has written all. */
-    @Test
-    void whoDoesNotReadYetGivesUpItsTurnForRoom() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whoDoesNotReadYetGivesUpItsTurnForRoom(boolean isInTransaction) {
         SlowChannel first = connect();
         send(first, SET);
         isAnswered(first, "+OK\r\n");
         send(first, HALF);
         SlowChannel writing = new SlowChannel(time, LIMITS, resp.node().router(), new InputBudget(ROOM, ROOM));
         // Behind a write, the read is answered when the long command has asked for room already.
-        writing.send("SET a 1\r\nGET k\r\n" + SET.substring(0, 1000));
+        writing.send("SET a 1\r\nGET k\r\n" + (isInTransaction ? "MULTI\r\nSET a 2\r\n" : "") + SET.substring(0, 1000));
         RespFixture.eventually("the reply is not read", () -> {
             writing.runPendingTasks();
             return !writing.isWritable();
         });
-        send(writing, SET.substring(1000) + "PING\r\n");
+        send(writing, SET.substring(1000) + (isInTransaction ? "EXEC\r\n" : "") + "PING\r\n");
         send(first, REST);
         isAnswered(first, "+OK\r\n+OK\r\n");
 
@@ -215,7 +218,7 @@ class LongCommandsTest {
         isAnswered(first, "+OK\r\n+OK\r\n+OK\r\n");
 
         writing.take(1 << 20);
-        isAnswered(writing, "v\r\n+OK\r\n+PONG\r\n");
+        isAnswered(writing, "+OK\r\n+PONG\r\n");
         end(first, writing);
     }
 
