@@ -222,6 +222,27 @@ class LongCommandsTest {
         end(first, writing);
     }
 
+    /** It is not read from, so it could not complete anything. */
+    @Test
+    void whoHasSentMoreThanMayWaitIsToldThatLimitAlsoWhereItHoldsRoom() {
+        SlowChannel next = connect();
+        send(next, SET);
+        isAnswered(next, "+OK\r\n");
+        SlowChannel writing = new SlowChannel(time, LIMITS, resp.node().router(), new InputBudget(ROOM, ROOM));
+        send(writing, "MULTI\r\n" + SET);
+        while (writing.config().isAutoRead()) {
+            writing.send("PING\r\n".repeat(5_000));
+        }
+        send(next, SET);
+
+        writing.pass(2 * UNREAD_SECONDS + 1);
+
+        isAnswered(next, "+OK\r\n+OK\r\n");
+        writing.take(1 << 24);
+        assertThat(writing.taken.toString()).contains("-ERR max pipeline size exceeded");
+        end(next, writing);
+    }
+
     /** Its time begins when it is read. */
     @Test
     void whoWaitsForRoomIsNotSilent() {
