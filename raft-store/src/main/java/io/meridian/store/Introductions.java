@@ -2,11 +2,13 @@
 package io.meridian.store;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.meridian.proto.Acquaintance;
 import io.meridian.proto.Acquaintance.Place;
 import io.meridian.proto.Introduction;
 import io.meridian.proto.StorePeerGrpc;
+import io.meridian.store.files.CopiesElsewhere;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.Standing;
 import io.meridian.store.transport.PeerChannels;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * Makes a voter whose directory was empty known to the group's other voters, by its replica's random name, and keeps it
  * out of the group until all of them remember it: see {@link Standing}.
  *
- * <p>A lone voter has only learners to remember it: they have copies of what it would begin without.
+ * <p>A lone voter has only learners to remember it: they have copies of what it would begin without. Several
+ * voters that are all empty ask the learners for such copies first: see {@link CopiesElsewhere}.
  *
  * <p>A voter whose disk was lost comes back with another name, and a node that remembers the old one says so. It may
  * have given a vote or acknowledged an entry that it no longer knows, and a group must not count on it (Raft §5.4): it
@@ -59,6 +62,7 @@ final class Introductions {
     // By voter: how what it would begin with differs from what this one would.
     private final Map<String, String> unlike = new ConcurrentHashMap<>();
     private final AtomicReference<Standing> standing;
+    private final CopiesElsewhere copies = new CopiesElsewhere();
     private final boolean isAlone;
     private volatile boolean hasPlace;
     private volatile boolean isLockedOut;
@@ -144,10 +148,14 @@ final class Introductions {
         if (isLost && !mayTakePart()) {
             return Optional.of(
                     "has lost its disk, and was the only one to vote: put its data directory back as it was when the"
-                            + " node stopped, not an older copy; or, to begin anew without what it had acknowledged, do"
-                            + " this on each other node, one after the other, each once /readyz of the last one is"
-                            + " good: stop it, remove the folder store/groups/"
-                            + seats.wanted().raftName() + " in its data directory, and start it again");
+                            + " node stopped, not an older copy; or, " + howToBeginAnew());
+        }
+        List<String> holders = holders();
+        if (!holders.isEmpty()) {
+            return Optional.of("has lost its disk, as have all that vote. These nodes have a copy: "
+                    + String.join(", ", holders) + ". 'bin/meridian admin fail-over --group " + group
+                    + " --to REGION' goes on from the best one. Or put the data directories back; or, "
+                    + howToBeginAnew());
         }
         Optional<String> difference = unlike.values().stream().sorted().findFirst();
         if (difference.isPresent() && !mayTakePart()) {
@@ -155,9 +163,33 @@ final class Introductions {
         }
         Set<String> missing = new TreeSet<>(standing.get().others());
         missing.removeAll(standing.get().met());
+        if (missing.isEmpty()) {
+            missing.addAll(copies.toAsk(learners()));
+        }
         return mayTakePart() || missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("is new here, and begins once these nodes have been seen: " + String.join(", ", missing));
+    }
+
+    private String howToBeginAnew() {
+        return "to begin anew without what was acknowledged, do this on each other node, one after the other, each once"
+                + " /readyz of the last one is good: stop it, remove the folder store/groups/"
+                + seats.wanted().raftName() + " in its data directory, and start it again";
+    }
+
+    /** The nodes that are asked for copies before several voters begin; none where this node is not one of these. */
+    private List<String> learners() {
+        Membership wanted = seats.wanted();
+        return isAlone || !wanted.founders().contains(self.node())
+                ? List.of()
+                : wanted.nodes().stream()
+                        .filter(node -> !wanted.founders().contains(node))
+                        .toList();
+    }
+
+    /** The learners for whose copies this voter does not begin. */
+    private List<String> holders() {
+        return mayTakePart() ? List.of() : copies.holders(learners());
     }
 
     /**
@@ -184,13 +216,27 @@ final class Introductions {
         if (!mayTakePart()) {
             if (!wanted.lineage().getHasBegun()
                     && !now.mayTakePart()
-                    && ((!isLost && unlike.isEmpty()) || hasPaused())) {
-                ask(now.toAsk(), now.hasMetAll());
+                    && ((!isLost && unlike.isEmpty() && holders().isEmpty()) || hasPaused())) {
+                askToBegin(now);
             }
         } else if ((!hasPlace || (wanted.version() > 0 && freshness.stalenessNanos() > STALE_NANOS)) && hasPaused()) {
             // The leader knows whether the group has this replica, and lets it in when it should.
             ask(mayLead(wanted), false);
         }
+    }
+
+    /** Meets the other voters, then asks the learners for copies, and only then asks to be remembered. */
+    private void askToBegin(Standing now) {
+        Set<String> next = new HashSet<>(now.hasMetAll() ? copies.toAsk(learners()) : List.of());
+        if (next.isEmpty()) {
+            ask(now.toAsk(), now.hasMetAll());
+            return;
+        }
+        if (!holders().isEmpty()) {
+            // The others may have begun just now, or have got their disks back.
+            next.addAll(now.others());
+        }
+        ask(next, false);
     }
 
     /** The nodes that may lead: those that vote or are to, and each time another of the rest, which a new log lacks. */
@@ -225,6 +271,7 @@ final class Introductions {
     private void ask(String voter, boolean toRemember) {
         ManagedChannel channel = channels.open(voter, ANSWER_BYTES_MAX).orElse(null);
         if (channel == null) {
+            copies.silent(voter);
             asking.remove(voter);
             return;
         }
@@ -269,6 +316,8 @@ final class Introductions {
                         && asked.getVersion() == seats.wanted().version()) {
                     learnPlace(asked.getSeat(), acquaintance.getPlace());
                 }
+            } else if (learners().contains(voter)) {
+                noteCopy(voter, acquaintance.getHasCopy());
             } else if (standing.get().isRefusedBy(acquaintance.getReplica())) {
                 if (isAlone) {
                     noteLost(voter);
@@ -276,6 +325,9 @@ final class Introductions {
                     takeSeat(voter);
                 }
             } else if (isAlone || beginsAlike(voter, acquaintance.getBeginning())) {
+                if (acquaintance.getHasCopy()) {
+                    copies.voterHasCopy();
+                }
                 standing.updateAndGet(before -> before.answered(voter, acquaintance.getReplica()));
             }
         }
@@ -283,6 +335,10 @@ final class Introductions {
         @Override
         public void onError(Throwable failed) {
             LOG.debug("node {} has not been introduced to: {}", voter, failed.toString());
+            // A node that is starting will tell soon. With a later topology it may not have heard of the group at all.
+            if (Status.fromThrowable(failed).getCode() != StoreService.NOT_OPEN_YET || asked.getVersion() > 0) {
+                copies.silent(voter);
+            }
             over();
         }
 
@@ -327,6 +383,14 @@ final class Introductions {
                     + " while it was away, and the group no longer counts on what is in " + folder.directory()
                     + ": remove that directory, start the node again, and run 'bin/meridian admin replace-node "
                     + self.node() + "'");
+        }
+    }
+
+    private void noteCopy(String learner, boolean hasCopy) {
+        boolean wasHeld = !holders().isEmpty();
+        copies.answered(learner, hasCopy);
+        if (!wasHeld && !holders().isEmpty()) {
+            LOG.warn("group {} does not begin: node {} has a copy of it, and no voter is known to", group, learner);
         }
     }
 

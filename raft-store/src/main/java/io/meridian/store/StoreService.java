@@ -26,6 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
+    /** The answer to an introduction from a node that runs, and has not opened its replica of the group. */
+    static final Status.Code NOT_OPEN_YET = Status.Code.FAILED_PRECONDITION;
+
     private final PeerIdentity self;
     private final NodeClock clock;
     private final WallClocks wallClocks;
@@ -72,7 +75,8 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             answer.onError(
                     Status.PERMISSION_DENIED.withDescription(problem.get()).asRuntimeException());
         } else if (folder == null) {
-            answer.onError(Status.UNAVAILABLE
+            answer.onError(NOT_OPEN_YET
+                    .toStatus()
                     .withDescription("no replica of group " + introduction.getGroup() + " here, or not yet")
                     .asRuntimeException());
         } else {
@@ -80,7 +84,14 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             Place place = replica == null
                     ? Place.PLACE_UNKNOWN
                     : replica.members().changes().placeOf(introduction);
-            acquaint(folder, introduction, place, answer);
+            boolean hasCopy = folder.floor() > 0
+                    || folder.newestSnapshot() > 0
+                    || (replica != null && replica.appliedIndex() > 0);
+            acquaint(
+                    folder,
+                    introduction,
+                    Acquaintance.newBuilder().setPlace(place).setHasCopy(hasCopy),
+                    answer);
         }
     }
 
@@ -128,15 +139,15 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     }
 
     private static void acquaint(
-            ReplicaFolder folder, Introduction introduction, Place place, StreamObserver<Acquaintance> answer) {
+            ReplicaFolder folder,
+            Introduction introduction,
+            Acquaintance.Builder told,
+            StreamObserver<Acquaintance> answer) {
         try {
             String known = folder.acquaint(
                     introduction.getHello().getFromNode(), introduction.getReplica(), introduction.getToRemember());
-            answer.onNext(Acquaintance.newBuilder()
-                    .setReplica(known)
-                    .setPlace(place)
-                    .setBeginning(folder.beginning())
-                    .build());
+            answer.onNext(
+                    told.setReplica(known).setBeginning(folder.beginning()).build());
             answer.onCompleted();
         } catch (IOException failed) {
             answer.onError(Status.INTERNAL.withDescription(failed.toString()).asRuntimeException());

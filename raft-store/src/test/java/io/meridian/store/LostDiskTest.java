@@ -530,7 +530,7 @@ final class LostDiskTest {
         eventually("it stops", () -> far.status().problem().orElse("").contains("has begun anew"));
     }
 
-    private static void startWithCopy(StoreCluster cluster) throws Exception {
+    static void startWithCopy(StoreCluster cluster) throws Exception {
         cluster.startAll();
         long index = new TestClient().run(cluster, "SET k v").index();
         Replica far = cluster.replica("far");
@@ -545,13 +545,18 @@ final class LostDiskTest {
         beginAnewAfter(cluster, Duration.ofMinutes(5));
     }
 
-    /** All voters lose their disks, and their clocks go on from now with this error. */
+    /** All voters lose their disks, and their clocks go on from now with this error. They begin without reaching the learner. */
     private static void beginAnewAfter(StoreCluster cluster, Duration wallError) throws Exception {
         VOTERS.forEach(cluster::stop);
         cluster.nodes().forEach(node -> cluster.wallError(node, wallError));
+        cluster.cut("far");
         for (String voter : VOTERS) {
             deleteAll(cluster.directoryOf(voter));
             cluster.start(voter);
+        }
+        var _ = cluster.leader();
+        if (cluster.isRunning("far")) {
+            cluster.heal("far");
         }
     }
 
@@ -559,13 +564,13 @@ final class LostDiskTest {
         return asked.replace(lost, false).getFirst().state();
     }
 
-    private static void awaitLockedOut(Replica replica) {
+    static void awaitLockedOut(Replica replica) {
         eventually(
                 "it is known to have lost its disk",
                 () -> replica.status().hindrance().orElse("").contains("has lost its disk"));
     }
 
-    private static void deleteAll(Path path) throws IOException {
+    static void deleteAll(Path path) throws IOException {
         try (Stream<Path> files = Files.walk(path)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

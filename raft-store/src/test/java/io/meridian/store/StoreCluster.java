@@ -278,6 +278,7 @@ final class StoreCluster implements AutoCloseable {
 
     /** Nobody reaches the node any more; it goes on reaching others. */
     void cut(String name) {
+        ports.remove(name);
         books.forEach((node, book) -> {
             if (!node.equals(name)) {
                 book.remove(name);
@@ -295,6 +296,7 @@ final class StoreCluster implements AutoCloseable {
     /** All nodes reach this one again, and it reaches them. */
     void heal(String name) {
         int port = running(name).server().port();
+        ports.put(name, port);
         books.values().forEach(book -> book.put(name, HOST, port));
         PeerAddresses own = bookOf(name);
         ports.forEach((node, theirs) -> own.put(node, HOST, theirs));
@@ -302,6 +304,10 @@ final class StoreCluster implements AutoCloseable {
 
     private PeerAddresses bookOf(String name) {
         return Objects.requireNonNull(books.get(name), name);
+    }
+
+    boolean isRunning(String name) {
+        return running.containsKey(name);
     }
 
     Running running(String name) {

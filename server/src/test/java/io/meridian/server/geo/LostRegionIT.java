@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A region is lost with all its nodes, and comes back. */
@@ -98,6 +100,37 @@ final class LostRegionIT {
             try (Client back = cluster.client(leader)) {
                 assertThat(back.run("INCR n")).isEqualTo("1");
                 assertThat(back.run("EXISTS kept after lost")).isEqualTo("2");
+            }
+        }
+    }
+
+    /** Its machines start again by themselves, empty, before any operator looks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ap", "eu"})
+    void aRegionThatHasLostAllItsDisksGoesOnFromTheCopyOfAnother(String home) throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "").with("raft: {election: 700ms}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            try (Client before = cluster.client("eu-1")) {
+                assertThat(before.run("SET kept v")).isEqualTo("OK");
+            }
+            cluster.kill("ap-1", "ap-2", "ap-3");
+            for (String node : plan.nodesOf("ap")) {
+                cluster.loseDisk(node);
+                cluster.start(node);
+            }
+            Await.until(
+                    "they say what to do", () -> operator.read("ap-1", "readyz").contains("fail-over --group ap/0"));
+            try (Client meanwhile = cluster.client("eu-2")) {
+                Await.until("the copy is read", () -> meanwhile.run("GET kept").equals("v"));
+            }
+
+            operator.carryOut("eu-2", "fail-over?group=ap/0&to=" + home + "&run=1&accept-loss");
+
+            cluster.awaitServing();
+            assertThat(cluster.awaitLeader("ap")).startsWith(home);
+            try (Client back = cluster.client("ap-2")) {
+                assertThat(back.run("APPEND kept w")).isEqualTo("2");
             }
         }
     }
