@@ -136,14 +136,8 @@ final class AppliedElsewhere implements Waits.Wait {
         }
         Runnable arrived = () -> lane.run(() -> arrived(learner, wanted));
         Runnable unknown = () -> lane.schedule(() -> ask(learner, wanted), RETRY_MILLIS);
-        switch (place) {
-            case MEMORY ->
-                router.peers()
-                        .whenApplied(learner.id().name(), route.name(), incarnation, epoch, floor, arrived, unknown);
-            case DISK ->
-                router.peers()
-                        .whenOnDisk(learner.id().name(), route.name(), incarnation, epoch, floor, arrived, unknown);
-        }
+        Peers.AwaitedEntry entry = new Peers.AwaitedEntry(route.name(), incarnation, epoch, floor, place == Place.DISK);
+        router.peers().whenApplied(learner.id().name(), entry, arrived, unknown);
     }
 
     private void arrived(NodeAddress learner, long wanted) {

@@ -277,6 +277,7 @@ final class AwaitedRead {
         long floor = wanted.level().isEventual() ? 0 : remote.floorOf(least.incarnation(), least.index());
         Peers.ForwardedRead read = new Peers.ForwardedRead(
                 route.name(),
+                route.epoch(),
                 wanted.databaseId(),
                 wanted.number(),
                 false,
@@ -306,6 +307,7 @@ final class AwaitedRead {
             Floor least = floorElsewhere();
             Peers.ForwardedRead read = new Peers.ForwardedRead(
                     route.name(),
+                    route.epoch(),
                     wanted.databaseId(),
                     wanted.number(),
                     wanted.level().limitsStaleness() || isUnsettled,

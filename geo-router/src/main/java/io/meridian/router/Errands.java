@@ -87,15 +87,14 @@ public final class Errands {
     public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
         Set<String> arrived = ConcurrentHashMap.newKeySet();
         long epoch = Router.epochOf(GroupId.parse(entry.group()), router.topology());
+        Peers.AwaitedEntry awaited =
+                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), epoch, entry.index(), false);
         CountDownLatch left = new CountDownLatch(nodes.size());
         for (String node : nodes) {
             router.peers()
                     .whenApplied(
                             node,
-                            entry.group(),
-                            entry.incarnation(),
-                            epoch,
-                            entry.index(),
+                            awaited,
                             () -> {
                                 arrived.add(node);
                                 left.countDown();

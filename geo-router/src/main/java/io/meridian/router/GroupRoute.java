@@ -54,8 +54,7 @@ final class GroupRoute {
 
     /** Goes by other members from now on. */
     synchronized void group(Group now) {
-        boolean isFailedOver = now.lineage().getEpoch().getNumber()
-                != group.lineage().getEpoch().getNumber();
+        boolean isFailedOver = now.lineage().getEpoch().getNumber() != epoch();
         if (isFailedOver) {
             watches.clear();
         }
@@ -65,6 +64,11 @@ final class GroupRoute {
         }
         group = now;
         others = othersOf(now);
+    }
+
+    /** The group's epoch by the topology; this node's replica enters a new one a moment later. */
+    long epoch() {
+        return group.lineage().getEpoch().getNumber();
     }
 
     int ordinal() {

@@ -246,6 +246,7 @@ final class Outbox {
             flight.bundle = flight.bundle.without(flight.withdrawn);
         }
         flight.bundle.attempt(attempt);
+        flight.bundle.epoch(route.epoch());
         flight.bundle.timesAll(router.counters().timesAll());
         flight.bundle.traced(flight.traces != null);
         flight.bundle.ackedBelow(flights.getFirst().bundle.sequence());

@@ -19,6 +19,7 @@ abstract class OwnBundle extends LeaderQuestion implements Peers.ForwardCompleti
     /** @param attempt higher than any before it of the bundle's origin, which waits for no earlier bundle */
     final void send(Router router, Bundle bundle, int attempt) {
         bundle.attempt(attempt);
+        bundle.epoch(route.epoch());
         bundle.ackedBelow(bundle.sequence());
         if (node().isEmpty()) {
             failed(Bundle.Outcome.NOT_APPLIED, "it has no leader");

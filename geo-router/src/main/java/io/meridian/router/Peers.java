@@ -34,21 +34,12 @@ public interface Peers {
     void read(String node, ForwardedRead read, Replica.ReadCompletion completion);
 
     /**
-     * Asks whether the other node has applied the index.
+     * Asks whether the other node has applied an entry.
      *
-     * @param incarnation the index's: a replica of another one has not applied it; 0 for not known
-     * @param epoch the index's: a replica of another one may have another entry there, and has not applied it
      * @param arrived called once it has
      * @param unknown called instead when that takes too long, or it cannot be asked; possibly from within here
      */
-    void whenApplied(
-            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown);
-
-    /** Asks in the same way whether the other node has applied the index, and has it on its disk. */
-    default void whenOnDisk(
-            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
-        unknown.run();
-    }
+    void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown);
 
     /**
      * Asks the node that leads a group to tell when it is a waiting client's turn; see {@link Turns#ask}.
@@ -66,6 +57,15 @@ public interface Peers {
     NewsStream<NewsRequest> listen(String node, NewsStream<News> news);
 
     /**
+     * An entry that another node is asked about.
+     *
+     * @param incarnation the index's: a replica of another one has not applied it; 0 for not known
+     * @param epoch the index's: a replica of another one may have another entry there, and has not applied it
+     * @param isOnDisk whether it must be on that node's disk as well
+     */
+    record AwaitedEntry(String group, long incarnation, long epoch, long index, boolean isOnDisk) {}
+
+    /**
      * A client of this node that waits.
      *
      * @param args as the client sent them; stay as they are
@@ -77,6 +77,7 @@ public interface Peers {
     /**
      * A read that goes home.
      *
+     * @param epoch the group's, as this node knows it: a replica of an earlier one refuses
      * @param linearizable whether a read index is needed in any case; else only where the floor is not applied
      * @param floor the index that must be applied before it runs without one
      * @param incarnation the floor's, see {@link Replica#floorOf}
@@ -84,6 +85,7 @@ public interface Peers {
      */
     record ForwardedRead(
             String group,
+            long epoch,
             int database,
             int number,
             boolean linearizable,
@@ -93,8 +95,15 @@ public interface Peers {
             Terms terms) {
         /** One that waits for nothing first. */
         public ForwardedRead(
-                String group, int database, int number, boolean linearizable, long floor, long incarnation, Args args) {
-            this(group, database, number, linearizable, floor, incarnation, args, Terms.NONE);
+                String group,
+                long epoch,
+                int database,
+                int number,
+                boolean linearizable,
+                long floor,
+                long incarnation,
+                Args args) {
+            this(group, epoch, database, number, linearizable, floor, incarnation, args, Terms.NONE);
         }
     }
 

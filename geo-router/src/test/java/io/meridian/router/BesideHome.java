@@ -76,15 +76,8 @@ abstract class BesideHome {
         }
 
         @Override
-        public void whenApplied(
-                String node,
-                String group,
-                long incarnation,
-                long epoch,
-                long index,
-                Runnable arrived,
-                Runnable unknown) {
-            asked.add(node + " " + index);
+        public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
+            asked.add(node + " " + entry.index());
             if (asked.size() < 3) {
                 unknown.run();
             } else {

@@ -146,14 +146,7 @@ class FarSessionTest {
         }
 
         @Override
-        public void whenApplied(
-                String node,
-                String group,
-                long incarnation,
-                long epoch,
-                long index,
-                Runnable arrived,
-                Runnable unknown) {
+        public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
             throw new IllegalStateException("no question was expected");
         }
     }

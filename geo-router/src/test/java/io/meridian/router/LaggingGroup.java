@@ -135,18 +135,11 @@ final class LaggingGroup {
             }
 
             @Override
-            public void whenApplied(
-                    String node,
-                    String group,
-                    long incarnation,
-                    long epoch,
-                    long index,
-                    Runnable arrived,
-                    Runnable unknown) {
+            public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
                 time.after(WAY_NANOS, () -> {
                     var _ = node(node)
                             .whenApplied(
-                                    index,
+                                    entry.index(),
                                     WAIT_MILLIS_MAX,
                                     isApplied -> time.after(WAY_NANOS, isApplied ? arrived : unknown));
                 });

@@ -52,14 +52,7 @@ final class MeteringFromAfarTest {
         }
 
         @Override
-        public void whenApplied(
-                String node,
-                String group,
-                long incarnation,
-                long epoch,
-                long index,
-                Runnable arrived,
-                Runnable unknown) {
+        public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
             unknown.run();
         }
     }

@@ -412,14 +412,7 @@ class OutboxOrderTest {
         }
 
         @Override
-        public void whenApplied(
-                String node,
-                String group,
-                long incarnation,
-                long epoch,
-                long index,
-                Runnable arrived,
-                Runnable unknown) {
+        public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
             throw new IllegalStateException("no question was expected");
         }
     }

@@ -140,14 +140,7 @@ final class SimulatedNetwork {
             }
 
             @Override
-            public void whenApplied(
-                    String to,
-                    String name,
-                    long incarnation,
-                    long epoch,
-                    long index,
-                    Runnable arrived,
-                    Runnable unknown) {}
+            public void whenApplied(String to, AwaitedEntry entry, Runnable arrived, Runnable unknown) {}
         };
     }
 

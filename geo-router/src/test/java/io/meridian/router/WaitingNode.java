@@ -67,14 +67,7 @@ abstract class WaitingNode {
         }
 
         @Override
-        public void whenApplied(
-                String node,
-                String group,
-                long incarnation,
-                long epoch,
-                long index,
-                Runnable arrived,
-                Runnable unknown) {
+        public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
             unknown.run();
         }
     }

@@ -138,10 +138,15 @@ public final class Members {
     /**
      * Whether a write may be taken here as far as the members go. Not in an epoch that is left behind, nor while a new
      * one has only the voter that it goes on from: one more lost disk would lose the write.
+     *
+     * @param knownEpoch the newest that the write's origin has heard of
      */
-    boolean mayWrite() {
+    boolean mayWrite(long knownEpoch) {
         Membership wanted = seats.wanted();
         Epoch epoch = wanted.epoch();
+        if (knownEpoch > epoch.getNumber()) {
+            return false;
+        }
         return epoch.getNumber() == 0
                 || (folder.epoch() == epoch.getNumber()
                         && (!epoch.getSource().equals(self)

@@ -40,6 +40,22 @@ final class FailoverTest {
         }
     }
 
+    /** It would acknowledge a write that the group's new epoch never has. */
+    @Test
+    void aLeaderTakesNoWriteFromANodeThatHasHeardOfALaterEpoch() throws Exception {
+        try (StoreCluster cluster = StoreCluster.steady(directory)) {
+            new TestClient().run(cluster, "SET k before");
+            Bundle late = new TestClient().bundle("SET k lost");
+            late.epoch(1);
+
+            assertThat(TestClient.get(TestClient.submit(cluster.leader(), late)))
+                    .isInstanceOfSatisfying(
+                            TestClient.Fate.Failed.class,
+                            failed -> assertThat(failed.outcome()).isEqualTo(Bundle.Outcome.NOT_APPLIED));
+            assertThat(TestClient.newest(cluster.leader(), "GET k")).isEqualTo(Reply.Bulk.of("before"));
+        }
+    }
+
     @Test
     void aFollowerAnswersLinearizableReadsThroughItsLeader() throws Exception {
         try (StoreCluster cluster = StoreCluster.started(directory)) {

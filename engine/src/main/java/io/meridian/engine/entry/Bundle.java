@@ -45,6 +45,7 @@ public final class Bundle {
     private boolean addsNothing = true;
     private boolean timesAll;
     private boolean isTraced;
+    private long epoch;
     private @Nullable String unfit;
 
     /**
@@ -129,6 +130,15 @@ public final class Bundle {
 
     public void traced(boolean whether) {
         this.isTraced = whether;
+    }
+
+    /** The group's {@link Replica#epoch} as the origin knows it: a leader of an earlier one must not take the bundle. */
+    public long epoch() {
+        return epoch;
+    }
+
+    public void epoch(long number) {
+        this.epoch = number;
     }
 
     /** The lowest sequence whose replies the origin still waits for: what is below need not be remembered. */

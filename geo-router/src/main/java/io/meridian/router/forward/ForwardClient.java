@@ -60,6 +60,7 @@ public final class ForwardClient implements Peers, AutoCloseable {
         ForwardRequest.Builder request = ForwardRequest.newBuilder()
                 .setRead(ReadRequest.newBuilder()
                         .setGroup(read.group())
+                        .setEpoch(read.epoch())
                         .setDatabase(read.database())
                         .setNumber(read.number())
                         .setArgs(Wire.args(read.args()))
@@ -73,28 +74,15 @@ public final class ForwardClient implements Peers, AutoCloseable {
     }
 
     @Override
-    public void whenApplied(
-            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
-        var _ = link(node)
-                .send(applied(group, incarnation, epoch, index, false), new ForwardLink.AppliedCall(arrived, unknown));
-    }
-
-    @Override
-    public void whenOnDisk(
-            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
-        var _ = link(node)
-                .send(applied(group, incarnation, epoch, index, true), new ForwardLink.AppliedCall(arrived, unknown));
-    }
-
-    private static ForwardRequest.Builder applied(
-            String group, long incarnation, long epoch, long index, boolean onDisk) {
-        return ForwardRequest.newBuilder()
+    public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
+        ForwardRequest.Builder request = ForwardRequest.newBuilder()
                 .setApplied(AppliedRequest.newBuilder()
-                        .setGroup(group)
-                        .setIndex(index)
-                        .setIncarnation(incarnation)
-                        .setEpoch(epoch)
-                        .setOnDisk(onDisk));
+                        .setGroup(entry.group())
+                        .setIndex(entry.index())
+                        .setIncarnation(entry.incarnation())
+                        .setEpoch(entry.epoch())
+                        .setOnDisk(entry.isOnDisk()));
+        var _ = link(node).send(request, new ForwardLink.AppliedCall(arrived, unknown));
     }
 
     @Override

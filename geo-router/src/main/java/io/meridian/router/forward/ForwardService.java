@@ -150,6 +150,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             bundle.attempt(request.getAttempt());
             bundle.timesAll(request.getTimesAll());
             bundle.traced(request.getTraced());
+            bundle.epoch(request.getEpoch());
             replica.submit(bundle, new Bundle.Completion() {
                 // Set on the thread that then brings the replies.
                 private List<Bundle.ItemTime> times = List.of();
@@ -259,6 +260,10 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                         Outcome.NOT_APPLIED,
                         "no replica of " + request.getGroup() + " serves here",
                         leaderOf(replica));
+                return;
+            }
+            if (replica.epoch() < request.getEpoch()) {
+                fail(id, Outcome.NOT_APPLIED, "the replica here is from before a fail-over", "");
                 return;
             }
             if (answers.room() <= 0) {

@@ -53,6 +53,7 @@ final class Wire {
                 .setWriteCount(bundle.writes())
                 .setTimesAll(bundle.timesAll())
                 .setTraced(bundle.isTraced())
+                .setEpoch(bundle.epoch())
                 .setWrites(UnsafeByteOperations.unsafeWrap(
                         bundle.bytes().array(), 0, bundle.bytes().length()));
         int read = 0;

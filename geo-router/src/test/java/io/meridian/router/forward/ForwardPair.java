@@ -169,11 +169,20 @@ final class ForwardPair implements AutoCloseable {
         return read(false, floor);
     }
 
+    /** A linearizable read of a node that has heard of this epoch. */
+    CompletableFuture<Reply> readInEpoch(long epoch) {
+        return read(epoch, true, 0);
+    }
+
     private CompletableFuture<Reply> read(boolean isLinearizable, long floor) {
+        return read(replica.epoch(), isLinearizable, floor);
+    }
+
+    private CompletableFuture<Reply> read(long epoch, boolean isLinearizable, long floor) {
         CompletableFuture<Reply> later = new CompletableFuture<>();
         client.read(
                 "us-1",
-                new Peers.ForwardedRead(GROUP, 0, 0, isLinearizable, floor, 0, Args.of("GET", "k")),
+                new Peers.ForwardedRead(GROUP, epoch, 0, 0, isLinearizable, floor, 0, Args.of("GET", "k")),
                 new Replica.ReadCompletion() {
                     @Override
                     public void done(Reply reply, Replica.Shown shown) {
@@ -198,19 +207,19 @@ final class ForwardPair implements AutoCloseable {
     }
 
     CompletableFuture<Boolean> whenApplied(long incarnation, long epoch, long index) {
+        return ask(new Peers.AwaitedEntry(GROUP, incarnation, epoch, index, false));
+    }
+
+    private CompletableFuture<Boolean> ask(Peers.AwaitedEntry entry) {
         CompletableFuture<Boolean> later = new CompletableFuture<>();
-        client.whenApplied(
-                "us-1", GROUP, incarnation, epoch, index, () -> later.complete(true), () -> later.complete(false));
+        client.whenApplied("us-1", entry, () -> later.complete(true), () -> later.complete(false));
         // Before the client gives up by itself, which would look the same.
         return later.orTimeout(50, TimeUnit.SECONDS);
     }
 
     /** Whether the other node says that it has the index on its disk. */
     CompletableFuture<Boolean> whenOnDisk(long index) {
-        CompletableFuture<Boolean> later = new CompletableFuture<>();
-        client.whenOnDisk(
-                "us-1", GROUP, 0, replica.epoch(), index, () -> later.complete(true), () -> later.complete(false));
-        return later.orTimeout(50, TimeUnit.SECONDS);
+        return ask(new Peers.AwaitedEntry(GROUP, 0, replica.epoch(), index, true));
     }
 
     /** The other node is gone. */

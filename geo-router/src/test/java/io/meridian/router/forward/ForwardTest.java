@@ -308,6 +308,19 @@ class ForwardTest {
         }
     }
 
+    /** Behind a cut the old leader may live on, and have a majority of the old voters. */
+    @Test
+    void aLeaderFromBeforeAFailOverShowsNothingAndIsToldTheEpochOfWrites() throws Exception {
+        try (ForwardPair pair = new ForwardPair()) {
+            Bundle write = ForwardPair.write(1, 0);
+            write.epoch(7);
+            var _ = pair.submit(write);
+
+            assertThatThrownBy(pair.readInEpoch(7)::get).hasMessageContaining("before a fail-over");
+            assertThat(pair.replica.handed).extracting(Bundle::epoch).containsExactly(7L);
+        }
+    }
+
     /** After a fail-over it has other entries at the same indexes: WAIT would confirm a write that is lost. */
     @Test
     void aReplicaOfAnotherEpochHasNotAppliedAnIndex() throws Exception {

@@ -116,7 +116,7 @@ class ForwardedLongReadTest {
         CompletableFuture<Reply> later = new CompletableFuture<>();
         client.read(
                 "us-1",
-                new Peers.ForwardedRead("us/0", 0, 0, isLinearizable, 0, 0, Args.of(words)),
+                new Peers.ForwardedRead("us/0", 0, 0, 0, isLinearizable, 0, 0, Args.of(words)),
                 new Replica.ReadCompletion() {
                     @Override
                     public void done(Reply reply, Replica.Shown shown) {

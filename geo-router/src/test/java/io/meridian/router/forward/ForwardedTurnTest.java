@@ -16,10 +16,10 @@ import io.meridian.router.testing.EngineReplica;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** A client that waits for an element at a node which does not lead. */
@@ -43,16 +43,21 @@ final class ForwardedTurnTest {
                 .usePlaintext()
                 .build();
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-                ForwardClient client = new ForwardClient(_ -> channel, 1_000, timer)) {
+                ForwardClient client = new ForwardClient(_ -> channel, 60_000, timer)) {
             for (int i = 0; i < 1_000; i++) {
                 ask(client).run();
             }
             assertThat(client.underWayBytes("us-1")).isZero();
 
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            while (replica.watching() > 0 && System.nanoTime() < deadline) {
-                LockSupport.parkNanos(1_000_000); // the leader's node hears of it soon
-            }
+            // The other node takes the requests of a stream in their order: it is through them when it answers this
+            // one.
+            CompletableFuture<Boolean> behind = new CompletableFuture<>();
+            client.whenApplied(
+                    "us-1",
+                    new Peers.AwaitedEntry("us/0", 0, 0, 0, false),
+                    () -> behind.complete(true),
+                    () -> behind.complete(false));
+            assertThat(behind.get(30, TimeUnit.SECONDS)).isTrue();
             assertThat(replica.watching()).isZero();
         } finally {
             channel.shutdownNow();

@@ -2,7 +2,6 @@
 package io.meridian.router.testing;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.News;
@@ -35,8 +34,7 @@ public class NoPeers implements Peers {
     }
 
     @Override
-    public void whenApplied(
-            String node, String group, long incarnation, long epoch, long index, Runnable arrived, Runnable unknown) {
-        throw new IllegalStateException("no node " + node + " to ask for " + Bytes.of(group));
+    public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
+        throw new IllegalStateException("no node " + node + " to ask for " + entry.group());
     }
 }
