@@ -44,26 +44,34 @@ final class ForwardedTurnTest {
                 .build();
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 ForwardClient client = new ForwardClient(_ -> channel, 60_000, timer)) {
+            Runnable first = ask(client);
+            awaitOtherNode(client);
+            assertThat(replica.watching()).isPositive();
+            first.run();
+
             for (int i = 0; i < 1_000; i++) {
                 ask(client).run();
             }
             assertThat(client.underWayBytes("us-1")).isZero();
 
-            // The other node takes the requests of a stream in their order: it is through them when it answers this
-            // one.
-            CompletableFuture<Boolean> behind = new CompletableFuture<>();
-            client.whenApplied(
-                    "us-1",
-                    new Peers.AwaitedEntry("us/0", 0, 0, 0, false),
-                    () -> behind.complete(true),
-                    () -> behind.complete(false));
-            assertThat(behind.get(30, TimeUnit.SECONDS)).isTrue();
+            awaitOtherNode(client);
             assertThat(replica.watching()).isZero();
         } finally {
             channel.shutdownNow();
             server.shutdownNow();
             replica.close();
         }
+    }
+
+    /** It takes the requests of a stream in their order: it is through the earlier ones when it answers this one. */
+    private static void awaitOtherNode(ForwardClient client) throws Exception {
+        CompletableFuture<Boolean> behind = new CompletableFuture<>();
+        client.whenApplied(
+                "us-1",
+                new Peers.AwaitedEntry("us/0", 0, 0, 0, false),
+                () -> behind.complete(true),
+                () -> behind.complete(false));
+        assertThat(behind.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
     private static Runnable ask(ForwardClient client) {
