@@ -123,6 +123,14 @@ final class Introductions {
         return folder.isKnown() || folder.seat() != 0;
     }
 
+    /**
+     * Whether this replica may remember other voters, which lets them begin. Not before it has found no copy itself: it
+     * may reach a learner that they do not.
+     */
+    boolean mayRemember() {
+        return mayTakePart() || copies.toAsk(learners()).isEmpty();
+    }
+
     /** The answers of the other nodes so far. */
     Standing standing() {
         return standing.get();
@@ -148,14 +156,14 @@ final class Introductions {
         if (isLost && !mayTakePart()) {
             return Optional.of(
                     "has lost its disk, and was the only one to vote: put its data directory back as it was when the"
-                            + " node stopped, not an older copy; or, " + howToBeginAnew());
+                            + " node stopped, not an older copy; or, " + howToBeginAnew("each other node"));
         }
         List<String> holders = holders();
         if (!holders.isEmpty()) {
             return Optional.of("has lost its disk, as have all that vote. These nodes have a copy: "
                     + String.join(", ", holders) + ". 'bin/meridian admin fail-over --group " + group
                     + " --to REGION' goes on from the best one. Or put the data directories back; or, "
-                    + howToBeginAnew());
+                    + howToBeginAnew("each of those nodes"));
         }
         Optional<String> difference = unlike.values().stream().sorted().findFirst();
         if (difference.isPresent() && !mayTakePart()) {
@@ -171,8 +179,8 @@ final class Introductions {
                 : Optional.of("is new here, and begins once these nodes have been seen: " + String.join(", ", missing));
     }
 
-    private String howToBeginAnew() {
-        return "to begin anew without what was acknowledged, do this on each other node, one after the other, each once"
+    private String howToBeginAnew(String nodes) {
+        return "to begin anew without what was acknowledged, do this on " + nodes + ", one after the other, each once"
                 + " /readyz of the last one is good: stop it, remove the folder store/groups/"
                 + seats.wanted().raftName() + " in its data directory, and start it again";
     }

@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
-    /** The answer to an introduction from a node that runs, and has not opened its replica of the group. */
-    static final Status.Code NOT_OPEN_YET = Status.Code.FAILED_PRECONDITION;
+    /** The answer to an introduction from a node that runs, and has not opened its replica of the group. No refusal has this code. */
+    static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
 
     private final PeerIdentity self;
     private final NodeClock clock;
@@ -87,9 +87,13 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             boolean hasCopy = folder.floor() > 0
                     || folder.newestSnapshot() > 0
                     || (replica != null && replica.appliedIndex() > 0);
+            boolean mayRemember =
+                    replica == null || replica.members().introductions().mayRemember();
             acquaint(
                     folder,
-                    introduction,
+                    mayRemember
+                            ? introduction
+                            : introduction.toBuilder().clearToRemember().build(),
                     Acquaintance.newBuilder().setPlace(place).setHasCopy(hasCopy),
                     answer);
         }

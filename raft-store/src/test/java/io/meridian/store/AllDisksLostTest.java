@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Reply;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,30 @@ final class AllDisksLostTest {
             LostDiskTest.deleteAll(cluster.groupDirectoryOf("far"));
             cluster.start("far");
             assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.NIL);
+        }
+    }
+
+    /** The other two are a majority, and find no copy. */
+    @Test
+    void oneVoterThatKnowsOfACopyKeepsAllFromBeginning() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
+            LostDiskTest.startWithCopy(cluster);
+            VOTERS.forEach(cluster::stop);
+            cluster.delay((from, to) -> to.equals("far") && !from.equals("c") ? TimeUnit.MINUTES.toNanos(1) : 0);
+            for (String voter : VOTERS) {
+                LostDiskTest.deleteAll(cluster.directoryOf(voter));
+                cluster.start(voter);
+            }
+            Replica a = cluster.replica("a");
+            Replica b = cluster.replica("b");
+
+            LostDiskTest.awaitLockedOut(cluster.replica("c"));
+            Eventually.eventually(
+                    "the two have asked to be remembered",
+                    () -> a.standing().remembering().contains("b")
+                            && b.standing().remembering().contains("a"));
+
+            assertThat(List.of(a, b)).noneMatch(voter -> voter.standing().mayTakePart());
         }
     }
 }
