@@ -147,7 +147,10 @@ class FarSessionTest {
 
         @Override
         public void whenApplied(String node, AwaitedEntry entry, Runnable arrived, Runnable unknown) {
-            throw new IllegalStateException("no question was expected");
+            assertThat(entry.isOnDisk())
+                    .as("only WAITAOF asks other regions here")
+                    .isTrue();
+            unknown.run();
         }
     }
 }

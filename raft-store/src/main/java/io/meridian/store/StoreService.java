@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
-    /** The answer to an introduction from a node that runs, and has not opened its replica of the group. No refusal has this code. */
+    /** Answers an introduction while the replica is not open yet. No refusal of the caller has this code. */
     static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
 
     private final PeerIdentity self;

@@ -545,7 +545,7 @@ final class LostDiskTest {
         beginAnewAfter(cluster, Duration.ofMinutes(5));
     }
 
-    /** All voters lose their disks, and their clocks go on from now with this error. They begin without reaching the learner. */
+    /** All voters lose their disks, and begin without reaching the learner; the clocks go on with this error. */
     private static void beginAnewAfter(StoreCluster cluster, Duration wallError) throws Exception {
         VOTERS.forEach(cluster::stop);
         cluster.nodes().forEach(node -> cluster.wallError(node, wallError));

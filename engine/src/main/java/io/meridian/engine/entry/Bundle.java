@@ -132,7 +132,7 @@ public final class Bundle {
         this.isTraced = whether;
     }
 
-    /** The group's {@link Replica#epoch} as the origin knows it: a leader of an earlier one must not take the bundle. */
+    /** The group's {@link Replica#epoch} as the origin knows it: a leader of an earlier one refuses the bundle. */
     public long epoch() {
         return epoch;
     }
