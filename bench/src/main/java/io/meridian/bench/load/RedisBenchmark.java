@@ -63,8 +63,19 @@ public final class RedisBenchmark {
                 .orElseThrow(() -> new IOException("INFO does not tell how many commands there were"));
     }
 
-    /** Sends so many requests; throws IOException for an error reply. */
+    /**
+     * Sends so many requests, one at least; throws IOException for an error reply. Where they take less than a
+     * millisecond, which redis-benchmark's clock cannot tell, twice as many follow, until the result has a rate.
+     */
     public static Result run(Target target, Shape shape, long requests) throws IOException, InterruptedException {
+        Result result = send(target, shape, Math.max(1, requests));
+        while (result.seconds() == 0) {
+            result = send(target, shape, 2 * result.requests());
+        }
+        return result;
+    }
+
+    private static Result send(Target target, Shape shape, long requests) throws IOException, InterruptedException {
         Process process = start(target, shape, requests);
         try {
             String output = output(process);
@@ -142,7 +153,8 @@ public final class RedisBenchmark {
         if (column < 0) {
             throw new IOException("redis-benchmark prints no " + name + ": " + names);
         }
-        return Double.parseDouble(figures.get(column));
+        String figure = figures.get(column);
+        return figure.equals("inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(figure);
     }
 
     private static List<String> cells(String line) {

@@ -98,10 +98,10 @@ class RespLoadTest {
         Result counted = RedisBenchmark.run(REDIS.target(), shape, 2000);
         Result timed = RedisBenchmark.run(REDIS.target(), shape, Duration.ofMillis(300));
 
-        assertThat(counted.requests()).isEqualTo(2000);
+        assertThat(counted.requests()).isGreaterThanOrEqualTo(2000);
         assertThat(counted.perSecond()).isPositive();
         assertThat(timed.requests()).isPositive();
-        assertThat(timed.seconds()).isBetween(0.3, 3.0);
+        assertThat(timed.seconds()).isGreaterThanOrEqualTo(0.3);
         assertThat(ask("GET", Words.key(0))).hasSize(100);
     }
 
@@ -128,6 +128,18 @@ class RespLoadTest {
     private static String ask(String... words) throws IOException {
         try (RespClient client = RespClient.open(REDIS.target(), TIMEOUT)) {
             return client.call(words).orElse("");
+        }
+    }
+
+    @Test
+    void aRunThatIsTooShortForRedisBenchmarksClockIsMadeLonger() throws Exception {
+        RedisBenchmark.Shape shape = new RedisBenchmark.Shape(List.of("PING"), 1, 1, 1, 1, false);
+
+        // One request is mostly answered within the millisecond in which it was sent.
+        for (int i = 0; i < 20; i++) {
+            assertThat(RedisBenchmark.run(REDIS.target(), shape, 1).perSecond())
+                    .isPositive()
+                    .isFinite();
         }
     }
 }
