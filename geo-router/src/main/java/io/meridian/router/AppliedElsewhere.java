@@ -45,7 +45,7 @@ final class AppliedElsewhere implements Waits.Wait {
         this.lane = lane;
         this.route = route;
         this.incarnation = floors.incarnation(route);
-        this.epoch = Router.epochOf(route.id(), router.topology());
+        this.epoch = route.epoch();
         this.hasWritesAtHome = hasWritesAtHome(router.topology(), route);
         this.floor = floors.index(route);
         this.place = place;

@@ -80,6 +80,7 @@ public final class Layouts {
     /** Takes over what this node's replicas show, and ends holds that have lasted long enough; about once a second. */
     synchronized void tend() {
         for (GroupRoute route : router.routes()) {
+            // By the topology, not the route: that hears of a new epoch a moment later.
             if (!route.isRemote() && route.replica().epoch() != Router.epochOf(route.id(), router.topology())) {
                 // It may show a move that the fail-over has lost.
                 continue;

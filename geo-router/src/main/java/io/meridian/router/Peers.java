@@ -105,6 +105,11 @@ public interface Peers {
                 Args args) {
             this(group, epoch, database, number, linearizable, floor, incarnation, args, Terms.NONE);
         }
+
+        /** A linearizable one that belongs to no session. */
+        static ForwardedRead newest(String group, long epoch, int database, Args args) {
+            return new ForwardedRead(group, epoch, database, 0, true, 0, 0, args);
+        }
     }
 
     /**

@@ -37,8 +37,8 @@ final class UsersFromLeader {
             if (leader.isEmpty()) {
                 route.failed("", "");
             } else if (!leader.equals(router.self())) {
-                Peers.ForwardedRead question = new Peers.ForwardedRead(
-                        route.name(), route.epoch(), users.database().id(), 0, true, 0, 0, QUESTION);
+                Peers.ForwardedRead question = Peers.ForwardedRead.newest(
+                        route.name(), route.epoch(), users.database().id(), QUESTION);
                 router.peers().read(leader, question, new Answer(users, route, leader));
             }
         }

@@ -179,16 +179,16 @@ final class Batcher {
     }
 
     void submit(Bundle bundle, Bundle.Completion completion) {
-        submit(bundle, completion, true);
+        submit(bundle, completion, null);
     }
 
-    /** @param isOpen false has the bundle refused as by a node that does not lead, so that it is sent again */
-    void submit(Bundle bundle, Bundle.Completion completion, boolean isOpen) {
+    /** @param closed why a leader refuses the bundle all the same, so that it is sent again; null where it does not */
+    void submit(Bundle bundle, Bundle.Completion completion, @Nullable String closed) {
         Waiting waiting = new Waiting(bundle, completion);
         Intake.Refusal refused;
         lock.lock();
         try {
-            refused = intake.take(waiting, isOpen && isLeading());
+            refused = intake.take(waiting, isLeading() ? closed : "not the leader");
         } finally {
             lock.unlock();
         }

@@ -57,10 +57,14 @@ final class Intake {
         takesRemovals = butRemovals;
     }
 
-    /** Queues a bundle and returns null, or says why it is not taken. */
+    /**
+     * Queues a bundle and returns null, or says why it is not taken.
+     *
+     * @param closed why none is taken now; null where they are
+     */
     @Nullable
-    Refusal take(Waiting waiting, boolean isLeading) {
-        Refusal refusal = refusalOf(waiting, isLeading);
+    Refusal take(Waiting waiting, @Nullable String closed) {
+        Refusal refusal = refusalOf(waiting, closed);
         if (refusal == null) {
             queue.add(waiting);
             queuedCommands += waiting.bundle.size();
@@ -73,9 +77,9 @@ final class Intake {
         return refusal;
     }
 
-    private @Nullable Refusal refusalOf(Waiting waiting, boolean isLeading) {
-        if (!isLeading) {
-            return new Refusal(Outcome.NOT_APPLIED, "not the leader");
+    private @Nullable Refusal refusalOf(Waiting waiting, @Nullable String closed) {
+        if (closed != null) {
+            return new Refusal(Outcome.NOT_APPLIED, closed);
         }
         if (noWrites != null && !waiting.isOnlyReads() && !(takesRemovals && isShortRemoval(waiting))) {
             return noWrites;

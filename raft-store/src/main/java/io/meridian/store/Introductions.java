@@ -1,38 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.meridian.proto.Acquaintance;
 import io.meridian.proto.Acquaintance.Place;
 import io.meridian.proto.Introduction;
-import io.meridian.proto.StorePeerGrpc;
-import io.meridian.store.files.CopiesElsewhere;
 import io.meridian.store.files.ReplicaFolder;
-import io.meridian.store.files.Standing;
 import io.meridian.store.transport.PeerChannels;
 import io.meridian.store.transport.PeerIdentity;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a voter whose directory was empty known to the group's other voters, by its replica's random name, and keeps it
- * out of the group until all of them remember it: see {@link Standing}.
- *
- * <p>A lone voter has only learners to remember it: they have copies of what it would begin without. Several
- * voters that are all empty ask the learners for such copies first: see {@link CopiesElsewhere}.
+ * Gets a replica its place in its group: as one of the first voters by {@link Founding}, else from the leader.
  *
  * <p>A voter whose disk was lost comes back with another name, and a node that remembers the old one says so. It may
  * have given a vote or acknowledged an entry that it no longer knows, and a group must not count on it (Raft §5.4): it
@@ -43,34 +28,21 @@ import org.slf4j.LoggerFactory;
  */
 final class Introductions {
     private static final Logger LOG = LoggerFactory.getLogger(Introductions.class);
-    private static final int ANSWER_BYTES_MAX = 64 * 1024;
-    private static final long DEADLINE_SECONDS = 3;
-    /** The pause between two questions whether this replica has its place, or may begin after all. */
-    private static final long PAUSE_NANOS = 1_000_000_000;
-
     /** A replica that shows nothing newer than this may not be sent entries at all. */
     private static final long STALE_NANOS = 3_000_000_000L;
 
     private final PeerIdentity self;
-    private final PeerChannels channels;
+    private final Introducer introducer;
+    private final Founding founding;
     private final String group;
     private final Seats seats;
     private final Freshness freshness;
     private final ReplicaFolder folder;
     private final Consumer<String> whenReplaced;
-    private final Set<String> asking = ConcurrentHashMap.newKeySet();
-    // By voter: how what it would begin with differs from what this one would.
-    private final Map<String, String> unlike = new ConcurrentHashMap<>();
-    private final AtomicReference<Standing> standing;
-    private final CopiesElsewhere copies = new CopiesElsewhere();
-    private final boolean isAlone;
     private volatile boolean hasPlace;
     private volatile boolean isLockedOut;
     private volatile boolean isToldToTakeSeat;
-    // Whether this is a lone voter that has lost its disk: nobody can let it in again.
-    private volatile boolean isLost;
     private volatile String leader = "";
-    private volatile long askedNanos = System.nanoTime() - PAUSE_NANOS;
     // Which of the nodes that are not to vote is asked next; for the tick's thread only.
     private int turn;
 
@@ -83,27 +55,24 @@ final class Introductions {
             ReplicaFolder folder,
             Consumer<String> whenReplaced) {
         this.self = self;
-        this.channels = channels;
+        this.introducer = new Introducer(self, channels, seats, folder);
         Membership membership = seats.wanted();
         this.group = membership.group();
         this.seats = seats;
         this.freshness = freshness;
         this.folder = folder;
         this.whenReplaced = whenReplaced;
-        // A learner has promised nothing: it needs nobody's memory.
-        boolean isVoter = membership.founders().contains(self.node());
-        this.isAlone = isVoter && membership.founders().size() == 1;
-        Set<String> others = new HashSet<>(isAlone ? membership.nodes() : membership.founders());
-        others.remove(self.node());
-        this.standing = new AtomicReference<>(Standing.of(folder.replicaId(), isVoter ? others : Set.of()));
-        this.hasPlace = membership.version() == 0 && (!isVoter || isAlone);
+        this.founding = new Founding(self.node(), introducer, seats, folder, this::takeSeat, node -> leader = node);
+        this.hasPlace = membership.version() == 0
+                && (!membership.founders().contains(self.node())
+                        || membership.founders().size() == 1);
     }
 
     /** Has the replica ask for its place again, at once: the group is to have other members, or it has another seat. */
     void askAgain() {
         hasPlace = false;
         isLockedOut &= seats.isToVote();
-        askedNanos = System.nanoTime() - PAUSE_NANOS;
+        introducer.endPause();
     }
 
     /** Whether the replica is to vote, and cannot with the seat that each node begins with. */
@@ -120,20 +89,11 @@ final class Introductions {
 
     /** Whether Raft may be started: as one of the group's first voters, or as one that waits to be let in. */
     boolean mayTakePart() {
-        return folder.isKnown() || folder.seat() != 0;
+        return Founding.isOver(folder);
     }
 
-    /**
-     * Whether this replica may remember other voters, which lets them begin. Not before it has found no copy itself: it
-     * may reach a learner that they do not.
-     */
-    boolean mayRemember() {
-        return mayTakePart() || copies.toAsk(learners()).isEmpty();
-    }
-
-    /** The answers of the other nodes so far. */
-    Standing standing() {
-        return standing.get();
+    Founding founding() {
+        return founding;
     }
 
     /** Why the replica does not serve yet, in words for an operator; empty once it has its place in the group. */
@@ -153,51 +113,7 @@ final class Introductions {
                     "is the only one to vote, and does not lead. If it has lost its disk, 'bin/meridian admin fail-over --group "
                             + group + "' goes on from the best copy");
         }
-        if (isLost && !mayTakePart()) {
-            return Optional.of(
-                    "has lost its disk, and was the only one to vote: put its data directory back as it was when the"
-                            + " node stopped, not an older copy; or, " + howToBeginAnew("each other node"));
-        }
-        List<String> holders = holders();
-        if (!holders.isEmpty()) {
-            return Optional.of("has lost its disk, as have all that vote. These nodes have a copy: "
-                    + String.join(", ", holders) + ". 'bin/meridian admin fail-over --group " + group
-                    + " --to REGION' goes on from the best one. Or put the data directories back; or, "
-                    + howToBeginAnew("each of those nodes"));
-        }
-        Optional<String> difference = unlike.values().stream().sorted().findFirst();
-        if (difference.isPresent() && !mayTakePart()) {
-            return Optional.of(difference.get() + ": restore the same index on all nodes of the region");
-        }
-        Set<String> missing = new TreeSet<>(standing.get().others());
-        missing.removeAll(standing.get().met());
-        if (missing.isEmpty()) {
-            missing.addAll(copies.toAsk(learners()));
-        }
-        return mayTakePart() || missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of("is new here, and begins once these nodes have been seen: " + String.join(", ", missing));
-    }
-
-    private String howToBeginAnew(String nodes) {
-        return "to begin anew without what was acknowledged, do this on " + nodes + ", one after the other, each once"
-                + " /readyz of the last one is good: stop it, remove the folder store/groups/"
-                + seats.wanted().raftName() + " in its data directory, and start it again";
-    }
-
-    /** The nodes that are asked for copies before several voters begin; none where this node is not one of these. */
-    private List<String> learners() {
-        Membership wanted = seats.wanted();
-        return isAlone || !wanted.founders().contains(self.node())
-                ? List.of()
-                : wanted.nodes().stream()
-                        .filter(node -> !wanted.founders().contains(node))
-                        .toList();
-    }
-
-    /** The learners for whose copies this voter does not begin. */
-    private List<String> holders() {
-        return mayTakePart() ? List.of() : copies.holders(learners());
+        return mayTakePart() ? Optional.empty() : founding.hindrance();
     }
 
     /**
@@ -215,36 +131,20 @@ final class Introductions {
 
     /** Asks the other nodes whatever is still open; with each tick, one thread at a time. */
     void introduce() {
-        Standing now = standing.get();
         Membership wanted = seats.wanted();
         if (folder.epoch() != wanted.epoch().getNumber()) {
             // Its seat is not to be told to a leader of the epoch that it leaves.
             return;
         }
         if (!mayTakePart()) {
-            if (!wanted.lineage().getHasBegun()
-                    && !now.mayTakePart()
-                    && ((!isLost && unlike.isEmpty() && holders().isEmpty()) || hasPaused())) {
-                askToBegin(now);
+            if (!wanted.lineage().getHasBegun()) {
+                founding.ask();
             }
-        } else if ((!hasPlace || (wanted.version() > 0 && freshness.stalenessNanos() > STALE_NANOS)) && hasPaused()) {
+        } else if ((!hasPlace || (wanted.version() > 0 && freshness.stalenessNanos() > STALE_NANOS))
+                && introducer.hasPaused()) {
             // The leader knows whether the group has this replica, and lets it in when it should.
-            ask(mayLead(wanted), false);
+            introducer.ask(mayLead(wanted), false, this::answered);
         }
-    }
-
-    /** Meets the other voters, then asks the learners for copies, and only then asks to be remembered. */
-    private void askToBegin(Standing now) {
-        Set<String> next = new HashSet<>(now.hasMetAll() ? copies.toAsk(learners()) : List.of());
-        if (next.isEmpty()) {
-            ask(now.toAsk(), now.hasMetAll());
-            return;
-        }
-        if (!holders().isEmpty()) {
-            // The others may have begun just now, or have got their disks back.
-            next.addAll(now.others());
-        }
-        ask(next, false);
     }
 
     /** The nodes that may lead: those that vote or are to, and each time another of the rest, which a new log lacks. */
@@ -260,117 +160,14 @@ final class Introductions {
         return nodes;
     }
 
-    private boolean hasPaused() {
-        boolean isTime = System.nanoTime() - askedNanos >= PAUSE_NANOS;
-        if (isTime) {
-            askedNanos = System.nanoTime();
+    private void answered(String node, Introduction asked, Acquaintance answer) {
+        if (answer.getPlace() != Place.PLACE_UNKNOWN) {
+            leader = node;
         }
-        return isTime;
-    }
-
-    private void ask(Set<String> voters, boolean toRemember) {
-        for (String voter : voters) {
-            if (asking.add(voter)) {
-                ask(voter, toRemember);
-            }
+        if (asked.getSeat() == folder.seat()
+                && asked.getVersion() == seats.wanted().version()) {
+            learnPlace(asked.getSeat(), answer.getPlace());
         }
-    }
-
-    private void ask(String voter, boolean toRemember) {
-        ManagedChannel channel = channels.open(voter, ANSWER_BYTES_MAX).orElse(null);
-        if (channel == null) {
-            copies.silent(voter);
-            asking.remove(voter);
-            return;
-        }
-        boolean isForPlace = mayTakePart();
-        // Read before the seat, which is taken before the epoch is entered.
-        long epoch = folder.epoch();
-        Introduction introduction = Introduction.newBuilder()
-                .setHello(self.helloTo(voter))
-                .setGroup(group)
-                .setReplica(folder.replicaId())
-                .setToRemember(toRemember)
-                .setSeat(folder.seat())
-                .setEpoch(epoch)
-                .setVersion(seats.wanted().version())
-                .build();
-        StorePeerGrpc.newStub(channel)
-                .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-                .introduce(introduction, new Answer(voter, channel, isForPlace, introduction));
-    }
-
-    private final class Answer implements StreamObserver<Acquaintance> {
-        private final String voter;
-        private final ManagedChannel channel;
-        private final boolean isForPlace;
-        private final Introduction asked;
-
-        /** @param isForPlace whether the replica took part when it asked */
-        Answer(String voter, ManagedChannel channel, boolean isForPlace, Introduction asked) {
-            this.voter = voter;
-            this.channel = channel;
-            this.isForPlace = isForPlace;
-            this.asked = asked;
-        }
-
-        @Override
-        public void onNext(Acquaintance acquaintance) {
-            if (acquaintance.getPlace() != Place.PLACE_UNKNOWN) {
-                leader = voter;
-            }
-            if (isForPlace) {
-                if (asked.getSeat() == folder.seat()
-                        && asked.getVersion() == seats.wanted().version()) {
-                    learnPlace(asked.getSeat(), acquaintance.getPlace());
-                }
-            } else if (learners().contains(voter)) {
-                noteCopy(voter, acquaintance.getHasCopy());
-            } else if (standing.get().isRefusedBy(acquaintance.getReplica())) {
-                if (isAlone) {
-                    noteLost(voter);
-                } else {
-                    takeSeat(voter);
-                }
-            } else if (isAlone || beginsAlike(voter, acquaintance.getBeginning())) {
-                if (acquaintance.getHasCopy()) {
-                    copies.voterHasCopy();
-                }
-                standing.updateAndGet(before -> before.answered(voter, acquaintance.getReplica()));
-            }
-        }
-
-        @Override
-        public void onError(Throwable failed) {
-            LOG.debug("node {} has not been introduced to: {}", voter, failed.toString());
-            // A node that is starting will tell soon. With a later topology it may not have heard of the group at all.
-            if (Status.fromThrowable(failed).getCode() != StoreService.NOT_OPEN_YET || asked.getVersion() > 0) {
-                copies.silent(voter);
-            }
-            over();
-        }
-
-        @Override
-        public void onCompleted() {
-            over();
-        }
-
-        private void over() {
-            asking.remove(voter);
-            channel.shutdownNow();
-        }
-    }
-
-    /** Voters that were not restored could else elect one of themselves, and the group would begin without its data. */
-    private boolean beginsAlike(String voter, String beginning) {
-        String own = folder.beginning();
-        boolean isAlike = beginning.isEmpty() || own.isEmpty() || beginning.equals(own);
-        if (isAlike) {
-            unlike.remove(voter);
-        } else {
-            unlike.put(voter, "would begin with " + own + ", and node " + voter + " with " + beginning);
-        }
-        return isAlike;
     }
 
     private void learnPlace(int seat, Place place) {
@@ -391,26 +188,6 @@ final class Introductions {
                     + " while it was away, and the group no longer counts on what is in " + folder.directory()
                     + ": remove that directory, start the node again, and run 'bin/meridian admin replace-node "
                     + self.node() + "'");
-        }
-    }
-
-    private void noteCopy(String learner, boolean hasCopy) {
-        boolean wasHeld = !holders().isEmpty();
-        copies.answered(learner, hasCopy);
-        if (!wasHeld && !holders().isEmpty()) {
-            LOG.warn("group {} does not begin: node {} has a copy of it, and no voter is known to", group, learner);
-        }
-    }
-
-    private void noteLost(String learner) {
-        if (!isLost) {
-            isLost = true;
-            LOG.error(
-                    "group {}: node {} remembers another replica on node {}, which {}",
-                    group,
-                    learner,
-                    self.node(),
-                    hindrance().orElse(""));
         }
     }
 
@@ -455,7 +232,7 @@ final class Introductions {
         try {
             if (seats.wanted().lineage().getHasBegun()) {
                 folder.takeSeat();
-            } else if (standing.get().mayTakePart()) {
+            } else if (founding.standing().mayTakePart()) {
                 folder.noteKnown();
             }
         } catch (IOException failed) {

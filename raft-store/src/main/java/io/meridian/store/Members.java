@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,22 +137,28 @@ public final class Members {
     }
 
     /**
-     * Whether a write may be taken here as far as the members go. Not in an epoch that is left behind, nor while a new
-     * one has only the voter that it goes on from: one more lost disk would lose the write.
+     * Why no write may be taken here as far as the members go; null where one may. None is in an epoch that is left
+     * behind, nor while a new one has only the voter that it goes on from: one more lost disk would lose the write.
      *
      * @param knownEpoch the newest that the write's origin has heard of
      */
-    boolean mayWrite(long knownEpoch) {
+    @Nullable
+    String refusal(long knownEpoch) {
         Membership wanted = seats.wanted();
         Epoch epoch = wanted.epoch();
-        if (knownEpoch > epoch.getNumber()) {
-            return false;
+        if (knownEpoch > epoch.getNumber() || (epoch.getNumber() != 0 && folder.epoch() != epoch.getNumber())) {
+            return "its replica is from before a fail-over";
         }
-        return epoch.getNumber() == 0
-                || (folder.epoch() == epoch.getNumber()
-                        && (!epoch.getSource().equals(self)
-                                || seats.voters().size() > 1
-                                || wanted.voters().equals(List.of(self))));
+        boolean isOnlyCopy = epoch.getNumber() != 0
+                && epoch.getSource().equals(self)
+                && seats.voters().size() <= 1
+                && !wanted.voters().equals(List.of(self));
+        return isOnlyCopy ? "it waits for a second voter after a fail-over" : null;
+    }
+
+    /** Whether a write of this node's own may be taken here, see {@link #refusal}. */
+    boolean mayWrite() {
+        return refusal(0) == null;
     }
 
     Introductions introductions() {

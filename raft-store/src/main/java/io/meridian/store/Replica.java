@@ -207,7 +207,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
 
     /** Proposes a catalog as the leader; tells on any thread whether the entry was applied, not whether it counted. */
     public void propose(CatalogDocument catalog, Consumer<Boolean> afterwards) {
-        if (members.mayWrite(0)) {
+        if (members.mayWrite()) {
             batcher.add(new Section.Catalog(catalog.version(), catalog.bytes()), afterwards);
         } else {
             afterwards.accept(false);
@@ -385,7 +385,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
 
     @Override
     public void submit(Bundle bundle, Bundle.Completion completion) {
-        batcher.submit(bundle, completion, members.mayWrite(bundle.epoch()));
+        batcher.submit(bundle, completion, members.refusal(bundle.epoch()));
     }
 
     /** Bytes of bundles taken and not answered yet. */
@@ -583,7 +583,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
 
     /** The answers of the group's other voters about this one. */
     Standing standing() {
-        return members.introductions().standing();
+        return members.introductions().founding().standing();
     }
 
     /** JRaft's own, for tests that pin what it answers. */

@@ -26,7 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
-    /** Answers an introduction while the replica is not open yet. No refusal of the caller has this code. */
+    /**
+     * Answers an introduction while the replica is not open yet. Used for nothing else, so that the asker can
+     * tell "still starting" from "unreachable".
+     */
     static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
 
     private final PeerIdentity self;
@@ -87,8 +90,9 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             boolean hasCopy = folder.floor() > 0
                     || folder.newestSnapshot() > 0
                     || (replica != null && replica.appliedIndex() > 0);
-            boolean mayRemember =
-                    replica == null || replica.members().introductions().mayRemember();
+            boolean mayRemember = replica == null
+                    ? Founding.isOver(folder)
+                    : replica.members().introductions().founding().mayRemember();
             acquaint(
                     folder,
                     mayRemember

@@ -60,6 +60,7 @@ final class AllDisksLostTest {
                             && b.standing().remembering().contains("a"));
 
             assertThat(List.of(a, b)).noneMatch(voter -> voter.standing().mayTakePart());
+            assertThat(a.status().hindrance().orElseThrow()).contains("/readyz").endsWith(": c");
         }
     }
 }

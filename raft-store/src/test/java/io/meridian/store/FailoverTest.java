@@ -49,9 +49,10 @@ final class FailoverTest {
             late.epoch(1);
 
             assertThat(TestClient.get(TestClient.submit(cluster.leader(), late)))
-                    .isInstanceOfSatisfying(
-                            TestClient.Fate.Failed.class,
-                            failed -> assertThat(failed.outcome()).isEqualTo(Bundle.Outcome.NOT_APPLIED));
+                    .isInstanceOfSatisfying(TestClient.Fate.Failed.class, failed -> {
+                        assertThat(failed.outcome()).isEqualTo(Bundle.Outcome.NOT_APPLIED);
+                        assertThat(failed.toString()).contains("from before a fail-over");
+                    });
             assertThat(TestClient.newest(cluster.leader(), "GET k")).isEqualTo(Reply.Bulk.of("before"));
         }
     }

@@ -36,21 +36,21 @@ final class IntakeTest {
     void aLongBundleIsTakenWheneverAShortOneWouldBe() {
         Waiting first = waiting(one, "SET k 1");
         Intake intake = new Intake(2 * first.bytes, () -> GroupLevels.BASE);
-        assertThat(intake.take(first, true)).isNull();
+        assertThat(intake.take(first, null)).isNull();
 
-        assertThat(intake.take(waiting(other, "SET k " + "v".repeat(1_000)), true))
+        assertThat(intake.take(waiting(other, "SET k " + "v".repeat(1_000)), null))
                 .isNull();
-        assertThat(intake.take(waiting(one, "SET k 2"), true)).isEqualTo(BUSY);
+        assertThat(intake.take(waiting(one, "SET k 2"), null)).isEqualTo(BUSY);
     }
 
     @Test
     void longBundlesLeaveRoomForShortOnes() {
         Intake intake = new Intake(1 << 20, () -> GroupLevels.BASE);
         String big = "SET k " + "v".repeat(1 << 20);
-        assertThat(intake.take(waiting(one, big), true)).isNull();
+        assertThat(intake.take(waiting(one, big), null)).isNull();
 
-        assertThat(intake.take(waiting(other, "SET k 1"), true)).isNull();
-        assertThat(intake.take(waiting(one, big), true)).isEqualTo(BUSY);
+        assertThat(intake.take(waiting(other, "SET k 1"), null)).isNull();
+        assertThat(intake.take(waiting(one, big), null)).isEqualTo(BUSY);
     }
 
     @Test
@@ -58,20 +58,20 @@ final class IntakeTest {
         Waiting first = waiting(one, "SET k 1");
         Intake intake = new Intake(2 * first.bytes, () -> GroupLevels.BASE);
 
-        assertThat(intake.take(first, true)).isNull();
-        assertThat(intake.take(waiting(one, "SET k 2"), true)).isNull();
-        assertThat(intake.take(waiting(other, "SET k 3"), true)).isEqualTo(BUSY);
+        assertThat(intake.take(first, null)).isNull();
+        assertThat(intake.take(waiting(one, "SET k 2"), null)).isNull();
+        assertThat(intake.take(waiting(other, "SET k 3"), null)).isEqualTo(BUSY);
 
         intake.giveBack(first);
-        assertThat(intake.take(waiting(one, "SET k 4"), true)).isNull();
+        assertThat(intake.take(waiting(one, "SET k 4"), null)).isNull();
     }
 
     @Test
     void aBundleAboveTheBoundIsTakenWhereNoneWaits() {
         Intake intake = new Intake(1, () -> GroupLevels.BASE);
 
-        assertThat(intake.take(waiting(one, "SET k 1"), true)).isNull();
-        assertThat(intake.take(waiting(other, "SET k 2"), true)).isEqualTo(BUSY);
+        assertThat(intake.take(waiting(one, "SET k 1"), null)).isNull();
+        assertThat(intake.take(waiting(other, "SET k 2"), null)).isEqualTo(BUSY);
     }
 
     @Test
@@ -80,8 +80,8 @@ final class IntakeTest {
         Waiting failed = waiting(one, "SET k 1");
         Waiting behind = waiting(one, "SET k 2", "SET k 3");
         Waiting beside = waiting(other, "SET k 4");
-        assertThat(intake.take(behind, true)).isNull();
-        assertThat(intake.take(beside, true)).isNull();
+        assertThat(intake.take(behind, null)).isNull();
+        assertThat(intake.take(beside, null)).isNull();
 
         intake.noteFailed(failed);
 

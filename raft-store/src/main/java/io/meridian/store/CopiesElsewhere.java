@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.store.files;
+package io.meridian.store;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,33 +13,41 @@ import java.util.Map;
  * <p>A learner that cannot be reached is not waited for: a region must be able to begin before the others are there.
  * Safe for any thread.
  */
-public final class CopiesElsewhere {
+final class CopiesElsewhere {
+    /** So many questions must fail before a learner counts as out of reach: one is lost to any short cut. */
+    private static final int FAILURES_MAX = 3;
+
+    private final Map<String, Integer> failures = new HashMap<>();
     // By learner that was asked: whether it has a copy, as far as it has said.
     private final Map<String, Boolean> learners = new HashMap<>();
     private boolean hasVoterCopy;
 
     /** Notes what a learner has said. */
-    public synchronized void answered(String learner, boolean hasCopy) {
+    synchronized void answered(String learner, boolean hasCopy) {
         learners.put(learner, hasCopy);
     }
 
-    /** Notes that a learner has not answered. What it has said before still counts. */
-    public synchronized void silent(String learner) {
-        learners.putIfAbsent(learner, false);
+    /**
+     * Notes that a learner has not answered. What it has said before still counts.
+     *
+     * @return true once, when it is no longer waited for
+     */
+    synchronized boolean failed(String learner) {
+        return failures.merge(learner, 1, Integer::sum) >= FAILURES_MAX && learners.putIfAbsent(learner, false) == null;
     }
 
     /** Notes that another voter has a copy: the group goes on from that, and the learners' copies are of it. */
-    public synchronized void voterHasCopy() {
+    synchronized void voterHasCopy() {
         hasVoterCopy = true;
     }
 
     /** Those of the learners that have a copy, or have not been asked yet; the group may begin where there is none. */
-    public synchronized List<String> toAsk(Collection<String> all) {
+    synchronized List<String> toAsk(Collection<String> all) {
         return those(all, true);
     }
 
     /** Those of the learners for whose copy the group does not begin, by name. */
-    public synchronized List<String> holders(Collection<String> all) {
+    synchronized List<String> holders(Collection<String> all) {
         return those(all, false);
     }
 

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.StreamObserver;
+import io.meridian.proto.Acquaintance;
+import io.meridian.proto.Introduction;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.time.NodeClock;
+import io.meridian.store.time.WallClocks;
+import io.meridian.store.transport.NodeLevels;
+import io.meridian.store.transport.PeerIdentity;
+import io.meridian.store.transport.PeerSecret;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StoreServiceTest {
+    @TempDir
+    Path directory;
+
+    /** It has not asked the learners for copies yet, and may be the only one that reaches them. */
+    @Test
+    void aReplicaThatIsStillOpeningRemembersOthersOnlyIfItHasBegunBefore() throws Exception {
+        ReplicaFolder folder = ReplicaFolder.open(directory, "shop", "c", "us/0", List.of("a", "b", "c"));
+
+        assertThat(askToRemember(folder)).isEmpty();
+
+        folder.noteKnown();
+        assertThat(askToRemember(folder)).isEqualTo("replica-of-a");
+    }
+
+    private static String askToRemember(ReplicaFolder folder) {
+        NodeClock clock = NodeClock.ofSystem();
+        StoreService service = new StoreService(
+                identity("c"),
+                clock,
+                new WallClocks(clock),
+                new OtherDisks(),
+                new OtherMemories(),
+                Map.of(),
+                Map.of("us/0", folder));
+        CompletableFuture<String> remembered = new CompletableFuture<>();
+        service.introduce(
+                Introduction.newBuilder()
+                        .setHello(identity("a").helloTo("c"))
+                        .setGroup("us/0")
+                        .setReplica("replica-of-a")
+                        .setToRemember(true)
+                        .build(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(Acquaintance answer) {
+                        remembered.complete(answer.getReplica());
+                    }
+
+                    @Override
+                    public void onError(Throwable failed) {
+                        remembered.completeExceptionally(failed);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return remembered.getNow("no answer");
+    }
+
+    private static PeerIdentity identity(String node) {
+        return PeerIdentity.starting("shop", node, 0, PeerSecret.NONE, new NodeLevels(1, 1));
+    }
+}
