@@ -299,7 +299,12 @@ final class AwaitedRead {
             // covers every floor that is true, and waits for none that a client has invented.
             Here here = new Here();
             var _ = leader.begin(here);
-            localRead().newest(lane::run, lane::run, here);
+            if (route.replica().epoch() < route.epoch()) {
+                // It leads voters that the group has left behind, until its disk has noted the new epoch.
+                here.failed("the replica here is from before a fail-over");
+            } else {
+                localRead().newest(lane::run, lane::run, here);
+            }
             return;
         }
         Landing landing = new Landing(node);

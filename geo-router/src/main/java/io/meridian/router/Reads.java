@@ -90,7 +90,7 @@ final class Reads {
             Args line = session.owed() == 0 ? args : args.retained();
             boolean isTimed = lane.timing().isDue(read.spec());
             asking.timed(isTimed);
-            Reply reply = here(from, from.parse(read.parser(), line));
+            Reply reply = here(from, from.parse(read.parser(), line), level);
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
                     lane.timing().took(session, read.spec(), asking.nanos(), true, () -> args);
@@ -384,12 +384,16 @@ final class Reads {
      */
     @Nullable
     Reply here(GroupRoute from, Query query) {
+        return here(from, query, promises.level());
+    }
+
+    private @Nullable Reply here(GroupRoute from, Query query, Consistency level) {
         int number = session.client().selected();
         asking.cameWithLast(readTurn == lane.turn() && readGroup == from.ordinal());
         readTurn = lane.turn();
         readGroup = from.ordinal();
         Replica replica = from.replica();
-        Reply reply = asking.askShortly(replica, session.databaseId(), number, query, promises.level());
+        Reply reply = asking.askShortly(replica, session.databaseId(), number, query, level);
         if (reply == null) {
             return null;
         }
@@ -398,7 +402,7 @@ final class Reads {
                         reply,
                         router.region(),
                         router.self(),
-                        promises.level(),
+                        level,
                         from,
                         saw(from, replica),
                         asking.stalenessMillis());

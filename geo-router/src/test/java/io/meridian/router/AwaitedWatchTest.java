@@ -149,4 +149,20 @@ class AwaitedWatchTest extends BesideHome {
                         Reply.QUEUED.toString(),
                         new Reply.Array(List.of(Reply.OK)).toString());
     }
+
+    /** The leader may still have the key, and EXEC would commit on a read that said it was gone. */
+    @Test
+    void whileKeysAreWatchedAnEventualReadOfAKeyThatHasJustEndedGoesHome() {
+        write(1, "SET", "k", "v", "PX", "3600000");
+        time.settle();
+        replica.follow("home");
+        session.promises().level(Consistency.EVENTUAL);
+        send("WATCH k");
+        replica.clockAhead(3_600_100);
+
+        send("GET k");
+
+        assertThat(replies).as("only WATCH is answered").hasSize(1);
+        assertThat(home).hasSize(1);
+    }
 }

@@ -28,6 +28,7 @@ abstract class BesideHome {
     final List<Asked> home = new ArrayList<>();
     // Bundles that home has taken, to be answered by the test.
     final List<Peers.ForwardCompletion> written = new ArrayList<>();
+    long writtenEpoch;
     boolean takesWrites;
     final List<String> asked = new ArrayList<>();
     final List<String> replies = new ArrayList<>();
@@ -65,6 +66,7 @@ abstract class BesideHome {
         public void submit(String node, String group, Bundle bundle, List<Args> reads, ForwardCompletion completion) {
             if (takesWrites) {
                 written.add(completion);
+                writtenEpoch = bundle.epoch();
             } else {
                 completion.failed(Bundle.Outcome.NOT_APPLIED, "takes no writes");
             }

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.proto.TopologyRecord;
+import io.meridian.router.testing.Topologies;
+import io.meridian.router.topology.Consistency;
+import io.meridian.router.topology.Topology;
+import org.junit.jupiter.api.Test;
+
+/** The node has heard of a fail-over, and its replica has not entered the new epoch yet. */
+class LaterEpochTest extends BesideHome {
+    private static final long EPOCH = 9;
+
+    @Override
+    Topology topology() {
+        TopologyRecord.Builder failedOver = Topologies.of("us here home", "eu far").record().toBuilder();
+        failedOver.getGroupsBuilder(0).getLineageBuilder().getEpochBuilder().setNumber(EPOCH);
+        return new Topology(failedOver.build());
+    }
+
+    @Test
+    void whatItSendsHomeNamesTheEpoch() {
+        replica.follow("home");
+        takesWrites = true;
+        session.promises().level(Consistency.LINEARIZABLE);
+
+        send("GET k");
+        time.settle();
+        assertThat(home.getFirst().read().epoch()).isEqualTo(EPOCH);
+
+        home.getFirst().answer("v", 1);
+        time.settle();
+        send("SET k w");
+        time.settle();
+        assertThat(writtenEpoch).isEqualTo(EPOCH);
+    }
+
+    @Test
+    void asTheOldLeaderItAnswersNoLinearizableRead() {
+        apply(1);
+        session.promises().level(Consistency.LINEARIZABLE);
+
+        send("GET k");
+        time.pass(PATIENCE_MILLIS);
+        assertThat(replies).isEmpty();
+
+        replica.epoch(EPOCH);
+        time.pass(TIMEOUT_MILLIS / 2);
+        assertThat(replies).containsExactly("1");
+    }
+}
