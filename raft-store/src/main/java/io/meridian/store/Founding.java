@@ -198,7 +198,8 @@ final class Founding implements Introducer.Listener {
     @Override
     public void failed(String node, Introduction asked, Status why) {
         // A node that is starting will tell soon. With a later topology it may not have heard of the group at all.
-        boolean isStarting = why.getCode() == StoreService.NOT_OPEN_YET && asked.getVersion() == 0;
+        boolean isStarting = why.getCode() == StoreService.OPENING
+                || (why.getCode() == StoreService.NOT_OPEN_YET && asked.getVersion() == 0);
         if (!isStarting && learners().contains(node) && copies.failed(node)) {
             LOG.info(
                     "group {} may begin without node {}, which cannot be asked for a copy of it: {} ({})",

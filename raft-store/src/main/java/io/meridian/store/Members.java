@@ -161,6 +161,11 @@ public final class Members {
         return refusal(0) == null;
     }
 
+    /** Whether the replica has anything of its group, applied or only in its log. */
+    boolean hasEntries() {
+        return replica.appliedIndex() > 0 || raft.mayReach(1);
+    }
+
     Introductions introductions() {
         return introductions;
     }

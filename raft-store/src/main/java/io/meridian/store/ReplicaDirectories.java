@@ -9,6 +9,7 @@ import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
@@ -22,6 +23,18 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
 
     Path of(Membership membership) {
         return options.directory().resolve("groups").resolve(membership.raftName());
+    }
+
+    /** Whether there is a directory of a group of this name, or that cannot be told. */
+    boolean has(String group) {
+        String first = RaftSettings.raftName(group);
+        String later = RaftSettings.raftName(group + "@");
+        try (Stream<Path> all = Files.list(options.directory().resolve("groups"))) {
+            return all.map(path -> path.getFileName().toString())
+                    .anyMatch(name -> name.equals(first) || name.startsWith(later));
+        } catch (IOException failed) {
+            return !(failed instanceof NoSuchFileException);
+        }
     }
 
     ReplicaFolder open(Membership membership) throws StoreException {

@@ -396,7 +396,8 @@ public final class Store implements AutoCloseable {
 
     /** Answers the questions of other nodes' stores; to be added to the node's server. */
     public BindableService service() {
-        return new StoreService(transport.self(), clock, wallClocks, otherDisks, otherMemories, replicas, folders);
+        return new StoreService(
+                transport.self(), clock, wallClocks, otherDisks, otherMemories, replicas, folders, directories::has);
     }
 
     private void tick() {

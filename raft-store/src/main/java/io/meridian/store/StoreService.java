@@ -4,7 +4,6 @@ package io.meridian.store;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.meridian.proto.Acquaintance;
-import io.meridian.proto.Acquaintance.Place;
 import io.meridian.proto.DigestAnswer;
 import io.meridian.proto.DigestRequest;
 import io.meridian.proto.FreshnessAnswer;
@@ -23,14 +22,18 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     /**
-     * Answers an introduction while the replica is not open yet. Used for nothing else, so that the asker can
-     * tell "still starting" from "unreachable".
+     * Answers an introduction where the node has no files of the group, or not yet. Used for nothing else, so that the
+     * asker can tell "still starting" from "unreachable".
      */
     static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
+
+    /** Answers an introduction where the node has files of the group, and cannot tell yet what they hold. */
+    static final Status.Code OPENING = Status.Code.ABORTED;
 
     private final PeerIdentity self;
     private final NodeClock clock;
@@ -39,6 +42,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     private final OtherMemories otherMemories;
     private final Map<String, Replica> replicas;
     private final Map<String, ReplicaFolder> folders;
+    private final Predicate<String> hasFiles;
     // The newest stream of questions of each node that asks.
     private final Map<String, Asker> askers = new ConcurrentHashMap<>();
 
@@ -47,6 +51,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
      * @param otherDisks told what other nodes' disks keep them from
      * @param replicas the node's that have been started, by group; changes
      * @param folders of replicas that have been or are being started, by group; changes
+     * @param hasFiles whether the node has a directory of a group
      */
     StoreService(
             PeerIdentity self,
@@ -55,7 +60,9 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             OtherDisks otherDisks,
             OtherMemories otherMemories,
             Map<String, Replica> replicas,
-            Map<String, ReplicaFolder> folders) {
+            Map<String, ReplicaFolder> folders,
+            Predicate<String> hasFiles) {
+        this.hasFiles = hasFiles;
         this.self = self;
         this.clock = clock;
         this.wallClocks = wallClocks;
@@ -77,30 +84,33 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         if (problem.isPresent()) {
             answer.onError(
                     Status.PERMISSION_DENIED.withDescription(problem.get()).asRuntimeException());
-        } else if (folder == null) {
-            answer.onError(NOT_OPEN_YET
-                    .toStatus()
-                    .withDescription("no replica of group " + introduction.getGroup() + " here, or not yet")
-                    .asRuntimeException());
-        } else {
-            Replica replica = replicas.get(introduction.getGroup());
-            Place place = replica == null
-                    ? Place.PLACE_UNKNOWN
-                    : replica.members().changes().placeOf(introduction);
-            boolean hasCopy = folder.floor() > 0
-                    || folder.newestSnapshot() > 0
-                    || (replica != null && replica.appliedIndex() > 0);
-            boolean mayRemember = replica == null
-                    ? Founding.isOver(folder)
-                    : replica.members().introductions().founding().mayRemember();
-            acquaint(
-                    folder,
-                    mayRemember
-                            ? introduction
-                            : introduction.toBuilder().clearToRemember().build(),
-                    Acquaintance.newBuilder().setPlace(place).setHasCopy(hasCopy),
-                    answer);
+            return;
         }
+        String group = introduction.getGroup();
+        Replica replica = replicas.get(group);
+        boolean hasKept = folder != null && (folder.floor() > 0 || folder.newestSnapshot() > 0);
+        // Until it is open, a replica has neither read its log nor asked the learners for copies.
+        if (folder == null || (replica == null && !hasKept)) {
+            answer.onError((folder != null || hasFiles.test(group) ? OPENING : NOT_OPEN_YET)
+                    .toStatus()
+                    .withDescription("no replica of group " + group + " here, or not yet")
+                    .asRuntimeException());
+            return;
+        }
+        Acquaintance.Builder told = Acquaintance.newBuilder()
+                .setHasCopy(hasKept || (replica != null && replica.members().hasEntries()));
+        if (replica != null) {
+            told.setPlace(replica.members().changes().placeOf(introduction));
+        }
+        boolean mayRemember =
+                replica == null || replica.members().introductions().founding().mayRemember();
+        acquaint(
+                folder,
+                mayRemember
+                        ? introduction
+                        : introduction.toBuilder().clearToRemember().build(),
+                told,
+                answer);
     }
 
     @Override

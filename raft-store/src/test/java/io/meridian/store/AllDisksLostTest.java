@@ -23,10 +23,7 @@ final class AllDisksLostTest {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
             LostDiskTest.startWithCopy(cluster);
             VOTERS.forEach(cluster::stop);
-            for (String voter : VOTERS) {
-                LostDiskTest.deleteAll(cluster.directoryOf(voter));
-                cluster.start(voter);
-            }
+            startEmpty(cluster);
 
             VOTERS.forEach(voter -> LostDiskTest.awaitLockedOut(cluster.replica(voter)));
 
@@ -46,10 +43,7 @@ final class AllDisksLostTest {
             LostDiskTest.startWithCopy(cluster);
             VOTERS.forEach(cluster::stop);
             cluster.delay((from, to) -> to.equals("far") && !from.equals("c") ? TimeUnit.MINUTES.toNanos(1) : 0);
-            for (String voter : VOTERS) {
-                LostDiskTest.deleteAll(cluster.directoryOf(voter));
-                cluster.start(voter);
-            }
+            startEmpty(cluster);
             Replica a = cluster.replica("a");
             Replica b = cluster.replica("b");
 
@@ -61,6 +55,55 @@ final class AllDisksLostTest {
 
             assertThat(List.of(a, b)).noneMatch(voter -> voter.standing().mayTakePart());
             assertThat(a.status().hindrance().orElseThrow()).contains("/readyz").endsWith(": c");
+        }
+    }
+
+    /** A learner that starts while there is no leader applies nothing. */
+    @Test
+    void aCopyThatIsOnlyInTheLogCounts() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
+            for (String voter : VOTERS) {
+                cluster.start(voter);
+            }
+            long index = new TestClient().run(cluster, "SET k v").index();
+            cluster.start("far");
+            Eventually.eventually(
+                    "it is on the learner's disk", () -> cluster.replica("far").isOnDisk(index));
+            cluster.stop("far");
+            VOTERS.forEach(cluster::stop);
+            cluster.start("far");
+
+            startEmpty(cluster);
+
+            VOTERS.forEach(voter -> LostDiskTest.awaitLockedOut(cluster.replica(voter)));
+        }
+    }
+
+    @Test
+    void aLearnerThatHasNotOpenedItsFilesIsWaitedForAtALaterVersionToo() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
+            LostDiskTest.startWithCopy(cluster);
+            cluster.stop("far");
+            VOTERS.forEach(cluster::stop);
+            cluster.nextVersion();
+            try (StoreCluster.Opened _ = cluster.open("far")) {
+                startEmpty(cluster);
+
+                Replica a = cluster.replica("a");
+                Eventually.eventually("the voters have met", () -> a.standing().hasMetAll());
+
+                // Nothing happens that could be waited for: they would begin within a second.
+                Thread.sleep(2_000);
+
+                assertThat(a.status().hindrance().orElseThrow()).endsWith("have been seen: far");
+            }
+        }
+    }
+
+    private static void startEmpty(StoreCluster cluster) throws Exception {
+        for (String voter : VOTERS) {
+            LostDiskTest.deleteAll(cluster.directoryOf(voter));
+            cluster.start(voter);
         }
     }
 }

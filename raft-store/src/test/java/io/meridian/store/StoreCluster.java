@@ -118,6 +118,12 @@ final class StoreCluster implements AutoCloseable {
         }
     }
 
+    /** Has nodes that start from now on find a next version of the topology, in which the group is as it was. */
+    void nextVersion() {
+        membership = new Membership(
+                GROUP, membership.voters(), membership.learners(), membership.version() + 1, membership.lineage());
+    }
+
     /** Gives the group other voters in a next version of the topology, which the running nodes hear of at once. */
     void want(List<String> voters, Epoch epoch) {
         List<String> learners =

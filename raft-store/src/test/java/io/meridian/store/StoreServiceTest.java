@@ -3,6 +3,7 @@ package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.meridian.proto.Acquaintance;
 import io.meridian.proto.Introduction;
@@ -25,16 +26,21 @@ final class StoreServiceTest {
 
     /** It has not asked the learners for copies yet, and may be the only one that reaches them. */
     @Test
-    void aReplicaThatIsStillOpeningRemembersOthersOnlyIfItHasBegunBefore() throws Exception {
+    void anEmptyReplicaThatIsStillOpeningRemembersNobody() throws Exception {
         ReplicaFolder folder = ReplicaFolder.open(directory, "shop", "c", "us/0", List.of("a", "b", "c"));
 
-        assertThat(askToRemember(folder)).isEmpty();
-
-        folder.noteKnown();
-        assertThat(askToRemember(folder)).isEqualTo("replica-of-a");
+        assertThat(askToRemember(Map.of("us/0", folder), true)).isEqualTo(StoreService.OPENING.name());
+        assertThat(folder.acquaint("a", "replica-of-a", false)).isEmpty();
     }
 
-    private static String askToRemember(ReplicaFolder folder) {
+    @Test
+    void aNodeTellsWhetherItHasFilesOfAGroupThatIsNotOpen() {
+        assertThat(askToRemember(Map.of(), true)).isEqualTo(StoreService.OPENING.name());
+        assertThat(askToRemember(Map.of(), false)).isEqualTo(StoreService.NOT_OPEN_YET.name());
+    }
+
+    /** The name that is remembered, or the code of the error. */
+    private static String askToRemember(Map<String, ReplicaFolder> folders, boolean hasFiles) {
         NodeClock clock = NodeClock.ofSystem();
         StoreService service = new StoreService(
                 identity("c"),
@@ -43,7 +49,8 @@ final class StoreServiceTest {
                 new OtherDisks(),
                 new OtherMemories(),
                 Map.of(),
-                Map.of("us/0", folder));
+                folders,
+                group -> hasFiles);
         CompletableFuture<String> remembered = new CompletableFuture<>();
         service.introduce(
                 Introduction.newBuilder()
@@ -60,7 +67,8 @@ final class StoreServiceTest {
 
                     @Override
                     public void onError(Throwable failed) {
-                        remembered.completeExceptionally(failed);
+                        remembered.complete(
+                                Status.fromThrowable(failed).getCode().name());
                     }
 
                     @Override
