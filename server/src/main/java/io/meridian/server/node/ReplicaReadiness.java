@@ -1,25 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.router.topology.Group;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.RegionId;
 import io.meridian.server.admin.Health;
 import io.meridian.store.ReplicaStatus;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Whether one replica keeps its node from being ready.
  *
- * <p>A node is not ready before the replicas of its own region's groups serve. For groups of other regions it waits a
- * minute at most: otherwise, while a region is lost, no node that restarts anywhere else would become ready.
+ * <p>A node is not ready before its voters serve, and the replicas of its own region's groups: a rolling update takes
+ * the next node when this one is ready. For learners of other regions' groups it waits a minute at most: otherwise,
+ * while a region is lost, no node that restarts anywhere else would become ready.
  *
- * @param isHome whether the replica's home region is the node's
+ * @param isNeeded whether it is waited for however long, see {@link #isNeeded(Group, NodeId, RegionId)}
  * @param nanosSinceStart how long the node has run
  */
-record ReplicaReadiness(boolean isHome, Supplier<ReplicaStatus> replica, LongSupplier nanosSinceStart)
+record ReplicaReadiness(BooleanSupplier isNeeded, Supplier<ReplicaStatus> replica, LongSupplier nanosSinceStart)
         implements Health.Check {
     static final Duration REMOTE_PATIENCE = Duration.ofMinutes(1);
+
+    /** Whether a node of a region waits for its replica of a group however long that takes. */
+    static boolean isNeeded(Group group, NodeId node, RegionId region) {
+        return group.isVoter(node) || group.home().equals(region);
+    }
 
     @Override
     public Optional<String> problem() {
@@ -27,7 +37,7 @@ record ReplicaReadiness(boolean isHome, Supplier<ReplicaStatus> replica, LongSup
         if (status.isServing()) {
             return Optional.empty();
         }
-        boolean isAwaited = isHome || nanosSinceStart.getAsLong() < REMOTE_PATIENCE.toNanos();
+        boolean isAwaited = isNeeded.getAsBoolean() || nanosSinceStart.getAsLong() < REMOTE_PATIENCE.toNanos();
         return status.problem().isPresent() || !isAwaited
                 ? status.problem()
                 : Optional.of(status.hindrance().orElse("has not caught up yet"));

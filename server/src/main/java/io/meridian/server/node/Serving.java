@@ -67,6 +67,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -487,16 +488,15 @@ public final class Serving implements AutoCloseable {
         replicas.listen(new NodeReplicas.Listener() {
             @Override
             public void added(io.meridian.store.Replica replica, boolean isLate) {
-                boolean isHome = topology()
-                        .findGroup(GroupId.parse(replica.group()))
-                        .filter(group -> group.home().equals(config.region()))
-                        .isPresent();
+                BooleanSupplier isNeeded = () -> !isLate
+                        && topology()
+                                .findGroup(GroupId.parse(replica.group()))
+                                .filter(group -> ReplicaReadiness.isNeeded(group, config.node(), config.region()))
+                                .isPresent();
                 health.aliveWhile(
                         "group " + replica.group(), () -> replica.status().problem());
                 ReplicaReadiness readiness = new ReplicaReadiness(
-                        isHome && !isLate,
-                        replica::status,
-                        () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos);
+                        isNeeded, replica::status, () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos);
                 health.readyWhile(
                         "group " + replica.group(),
                         () -> readiness.problem().or(() -> whereabouts().unfollowed(replica)));

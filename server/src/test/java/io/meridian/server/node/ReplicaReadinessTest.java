@@ -3,8 +3,14 @@ package io.meridian.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.proto.Lineage;
+import io.meridian.router.topology.Group;
+import io.meridian.router.topology.GroupId;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.RegionId;
 import io.meridian.store.ReplicaStatus;
 import io.meridian.store.ReplicaStatus.Role;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -30,7 +36,7 @@ class ReplicaReadinessTest {
                 1,
                 stopped,
                 hindrance);
-        return new ReplicaReadiness(isHome, () -> status, () -> nanos).problem();
+        return new ReplicaReadiness(() -> isHome, () -> status, () -> nanos).problem();
     }
 
     @Test
@@ -64,5 +70,20 @@ class ReplicaReadinessTest {
     void aReplicaThatHasStoppedIsNeverReady() {
         assertThat(problem(false, false, Optional.of("its disk is full"), PATIENCE))
                 .contains("its disk is full");
+    }
+
+    /** Else a rolling update would take a second voter while the first is catching up. */
+    @Test
+    void aVoterIsNeededInAnyRegionAndALearnerOnlyAtHome() {
+        RegionId us = new RegionId("us");
+        RegionId eu = new RegionId("eu");
+        NodeId voter = new NodeId("voter");
+        NodeId learner = new NodeId("learner");
+        Group group =
+                new Group(GroupId.parse("us/0"), us, List.of(voter), List.of(learner), Lineage.getDefaultInstance());
+
+        assertThat(ReplicaReadiness.isNeeded(group, voter, eu)).isTrue();
+        assertThat(ReplicaReadiness.isNeeded(group, learner, us)).isTrue();
+        assertThat(ReplicaReadiness.isNeeded(group, learner, eu)).isFalse();
     }
 }
