@@ -54,9 +54,22 @@ public final class RestoredReplica {
         this.restored = new RestoredState(store.resolve("groups").resolve(RaftSettings.raftName(group)));
     }
 
-    /** Refuses where the node has a replica of the group, or a state that was restored before. */
+    /** Refuses where the node has a replica of the group. */
     public void requireNoReplica() throws StoreException {
         restored.requireNoReplica();
+    }
+
+    /**
+     * Whether this very state has been restored here already, so that a restore of several groups can be repeated
+     * after it was interrupted. Refuses where another has. The state may be changed, as by {@link #write}.
+     */
+    public boolean hasAlready(GroupState state) throws StoreException {
+        if (!restored.exists()) {
+            return false;
+        }
+        state.beginAnew();
+        restored.requireSame(state.appliedIndex(), state.digest().toString());
+        return true;
     }
 
     /** Writes the state, which is changed for that: see {@link GroupState#beginAnew}. */

@@ -159,7 +159,16 @@ final class BackupIT {
         ClusterPlan renamed = new ClusterPlan(List.of("eu"), 3, 0, settings).with("cluster: anew");
         try (LocalCluster cluster = LocalCluster.start(renamed, folder.resolve("first"), List.of())) {
             restore(cluster, "eu-3", beforeMistake);
-            assertThat(admin("restore", "--config", file(cluster, "eu-3"), "--from-cluster", "test")
+            // As a pod does that was interrupted before it could note its restore.
+            restore(cluster, "eu-3", beforeMistake);
+            assertThat(admin(
+                                    "restore",
+                                    "--config",
+                                    file(cluster, "eu-3"),
+                                    "--from-cluster",
+                                    "test",
+                                    "--from-region",
+                                    "us")
                             .output())
                     .contains("a restore overwrites nothing");
             Files.move(folder.resolve("first/eu-3"), folder.resolve("spare"));

@@ -36,24 +36,39 @@ public final class RestoredState {
         this.finished = directory.resolve("restored");
     }
 
-    /** Refuses a directory that has anything but what an interrupted restore has left. */
+    /** Refuses a directory that has anything but what a restore has left, interrupted or not. */
     public void requireNoReplica() throws StoreException {
         if (!Files.exists(directory)) {
             return;
         }
         try (Stream<Path> files = Files.list(directory)) {
-            if (files.anyMatch(file -> !file.equals(unfinished))) {
-                throw new StoreException(directory + " is not empty, and a restore overwrites nothing: move the node's"
-                        + " data directory away, or set 'data' to another folder");
+            if (files.anyMatch(file -> !file.equals(unfinished) && !file.equals(finished))) {
+                throw taken("is not empty");
             }
         } catch (IOException failed) {
             throw new StoreException(directory + " cannot be used: " + FileTrouble.text(failed), failed);
         }
     }
 
+    /** Refuses unless the state that was restored here is of this index and digest. */
+    public void requireSame(long index, String digest) throws StoreException {
+        if (index() != index
+                || !digest.equals(new IdentityFile(finished, LABEL).read().get(DIGEST))) {
+            throw taken("has another restored state");
+        }
+    }
+
+    private StoreException taken(String how) {
+        return new StoreException(directory + " " + how + ", and a restore overwrites nothing: move the node's"
+                + " data directory away, or set 'data' to another folder");
+    }
+
     /** Begins to restore; gives the file that the snapshot is to be written to. */
     public Path begin() throws IOException, StoreException {
         requireNoReplica();
+        if (exists()) {
+            throw taken("has a restored state");
+        }
         delete(unfinished);
         return Files.createDirectories(unfinished).resolve(KEYSPACE);
     }
