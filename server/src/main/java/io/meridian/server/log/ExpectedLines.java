@@ -20,6 +20,8 @@ final class ExpectedLines extends Filter<ILoggingEvent> {
             // A vote arrived after the election was decided.
             "Node {} received invalid PreVoteResponse from {}, state not in",
             "Node {} received invalid RequestVoteResponse from {}, state not in",
+            // A voter that asks whether it could be elected hears of a later term, as on a group's first start.
+            "Node {} received invalid PreVoteResponse from {}, term",
             // A message was under way when its receiver stopped.
             "ThreadId: {} already destroyed");
 
