@@ -183,8 +183,9 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
     /** Refuses a transaction whose commands and watched keys take more than allowed. */
     private void checkQueue(long bytes) {
         if (bytes > queueBytesMax) {
-            throw new CommandException("ERR transaction too large. Limit: " + queueBytesMax + " bytes, "
-                    + Multi.PLACE_BYTES + " for each command and watched key among them");
+            throw new CommandException("ERR transaction too large. Limit: " + queueBytesMax
+                    + " bytes, where each command and watched key counts " + Multi.PLACE_BYTES
+                    + " more. Send it in parts, or give the nodes more heap and a higher limits.http-body-bytes");
         }
     }
 

@@ -28,7 +28,8 @@ final class CompatibilityPage {
         | a command, all its words together; over RESP a longer one also ends the connection | 10 MiB | `limits.request-bytes` |
         | the words of a command; more also end the connection | 1,048,576 |  |
         | a string | 64 MiB |  |
-        | a reply: its strings, and 8 bytes for each item | 10 MiB | `limits.reply-bytes` |
+        | a reply, also that of EXEC as a whole: its strings, and 8 bytes for each item | 10 MiB | `limits.reply-bytes` |
+        | replies to the reads that go to the leader together with writes: those right behind a write in a pipeline, also of other clients | 64 MiB |  |
         | the items of a reply, where the notes below say so | 1,048,576 |  |
         | the text of a script | 512 KiB |  |
         | instructions of one run of a script, and bytes that it allocates; it ends there, and what it has written stays | 100,000,000; 64 MiB |  |
