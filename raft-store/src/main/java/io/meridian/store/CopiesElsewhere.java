@@ -36,6 +36,18 @@ final class CopiesElsewhere {
         return failures.merge(learner, 1, Integer::sum) >= FAILURES_MAX && learners.putIfAbsent(learner, false) == null;
     }
 
+    /** Notes that a learner runs, and cannot tell yet. */
+    synchronized void isStarting(String learner) {
+        failures.put(learner, 0);
+    }
+
+    /** Those of the learners that were starting when they were last asked, by name. */
+    synchronized List<String> starting(Collection<String> all) {
+        return toAsk(all).stream()
+                .filter(learner -> failures.getOrDefault(learner, 1) == 0)
+                .toList();
+    }
+
     /** Notes that another voter has a copy: the group goes on from that, and the learners' copies are of it. */
     synchronized void voterHasCopy() {
         hasVoterCopy = true;

@@ -113,6 +113,12 @@ final class Founding implements Introducer.Listener {
         }
         Set<String> missing = new TreeSet<>(standing.get().others());
         missing.removeAll(standing.get().met());
+        List<String> starting = copies.starting(learners());
+        if (missing.isEmpty() && !starting.isEmpty()) {
+            return Optional.of(
+                    "is new here, and begins once these nodes have opened their replicas, which may hold a copy; their logs tell why they do not: "
+                            + String.join(", ", starting));
+        }
         if (missing.isEmpty()) {
             missing.addAll(copies.toAsk(learners()));
         }
@@ -200,7 +206,9 @@ final class Founding implements Introducer.Listener {
         // A node that is starting will tell soon. With a later topology it may not have heard of the group at all.
         boolean isStarting = why.getCode() == StoreService.OPENING
                 || (why.getCode() == StoreService.NOT_OPEN_YET && asked.getVersion() == 0);
-        if (!isStarting && learners().contains(node) && copies.failed(node)) {
+        if (isStarting) {
+            copies.isStarting(node);
+        } else if (learners().contains(node) && copies.failed(node)) {
             LOG.info(
                     "group {} may begin without node {}, which cannot be asked for a copy of it: {} ({})",
                     group,

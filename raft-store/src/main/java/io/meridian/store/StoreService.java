@@ -91,7 +91,9 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         boolean hasKept = folder != null && (folder.floor() > 0 || folder.newestSnapshot() > 0);
         // Until it is open, a replica has neither read its log nor asked the learners for copies.
         if (folder == null || (replica == null && !hasKept)) {
-            answer.onError((folder != null || hasFiles.test(group) ? OPENING : NOT_OPEN_YET)
+            // At version 0 the asker waits in any case, and one of an older build only for NOT_OPEN_YET.
+            boolean isOpening = introduction.getVersion() > 0 && (folder != null || hasFiles.test(group));
+            answer.onError((isOpening ? OPENING : NOT_OPEN_YET)
                     .toStatus()
                     .withDescription("no replica of group " + group + " here, or not yet")
                     .asRuntimeException());

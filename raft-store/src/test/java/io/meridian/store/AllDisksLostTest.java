@@ -95,7 +95,9 @@ final class AllDisksLostTest {
                 // Nothing happens that could be waited for: they would begin within a second.
                 Thread.sleep(2_000);
 
-                assertThat(a.status().hindrance().orElseThrow()).endsWith("have been seen: far");
+                assertThat(a.status().hindrance().orElseThrow())
+                        .contains("have opened")
+                        .endsWith(": far");
             }
         }
     }

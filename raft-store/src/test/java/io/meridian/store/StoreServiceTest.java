@@ -29,18 +29,21 @@ final class StoreServiceTest {
     void anEmptyReplicaThatIsStillOpeningRemembersNobody() throws Exception {
         ReplicaFolder folder = ReplicaFolder.open(directory, "shop", "c", "us/0", List.of("a", "b", "c"));
 
-        assertThat(askToRemember(Map.of("us/0", folder), true)).isEqualTo(StoreService.OPENING.name());
+        assertThat(askToRemember(Map.of("us/0", folder), true, 1)).isEqualTo(StoreService.OPENING.name());
         assertThat(folder.acquaint("a", "replica-of-a", false)).isEmpty();
     }
 
     @Test
     void aNodeTellsWhetherItHasFilesOfAGroupThatIsNotOpen() {
-        assertThat(askToRemember(Map.of(), true)).isEqualTo(StoreService.OPENING.name());
-        assertThat(askToRemember(Map.of(), false)).isEqualTo(StoreService.NOT_OPEN_YET.name());
+        assertThat(askToRemember(Map.of(), true, 1)).isEqualTo(StoreService.OPENING.name());
+        assertThat(askToRemember(Map.of(), false, 1)).isEqualTo(StoreService.NOT_OPEN_YET.name());
+        assertThat(askToRemember(Map.of(), true, 0))
+                .as("what older builds wait for")
+                .isEqualTo(StoreService.NOT_OPEN_YET.name());
     }
 
     /** The name that is remembered, or the code of the error. */
-    private static String askToRemember(Map<String, ReplicaFolder> folders, boolean hasFiles) {
+    private static String askToRemember(Map<String, ReplicaFolder> folders, boolean hasFiles, long version) {
         NodeClock clock = NodeClock.ofSystem();
         StoreService service = new StoreService(
                 identity("c"),
@@ -58,6 +61,7 @@ final class StoreServiceTest {
                         .setGroup("us/0")
                         .setReplica("replica-of-a")
                         .setToRemember(true)
+                        .setVersion(version)
                         .build(),
                 new StreamObserver<>() {
                     @Override

@@ -253,26 +253,18 @@ public final class BackupReader implements AutoCloseable {
     private Row restore(String group, Fit fit, GroupId own, Path store) throws IOException, StoreException {
         RestoredReplica replica = new RestoredReplica(store, own.toString());
         Unchecked unchecked = write(fit.recovered(group, own), group, replica);
-        if (unchecked.written().isPresent()) {
-            headway.tell("group " + group + ": reading what was written", 0, 0);
-            replica.finish(unchecked.written().get(), AllCommands.TABLE);
-        }
+        headway.tell("group " + group + ": reading what was written", 0, 0);
+        replica.finish(unchecked.written(), AllCommands.TABLE);
         return unchecked.row();
     }
 
-    /**
-     * What is kept of a state that has been written: the state itself must give way before it is loaded again.
-     *
-     * @param written empty where an earlier restore has written and checked the same state
-     */
-    private record Unchecked(Row row, Optional<RestoredReplica.Written> written) {}
+    /** What is kept of a state that has been written: the state itself must give way before it is loaded again. */
+    private record Unchecked(Row row, RestoredReplica.Written written) {}
 
     private Unchecked write(Recovery.Recovered recovered, String group, RestoredReplica replica)
             throws IOException, StoreException {
         headway.tell("group " + group + ": writing the state", 0, 0);
-        Row row = Row.of(recovered);
-        GroupState state = recovered.state();
-        return new Unchecked(row, replica.hasAlready(state) ? Optional.empty() : Optional.of(replica.write(state)));
+        return new Unchecked(Row.of(recovered), replica.write(recovered.state()));
     }
 
     private Recovery.Recovered recover(String group, Wish wish) throws IOException {
