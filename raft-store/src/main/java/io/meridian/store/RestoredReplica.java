@@ -59,17 +59,15 @@ public final class RestoredReplica {
         restored.requireNoReplica();
     }
 
-    /**
-     * Whether this very state has been restored here already, so that a restore of several groups can be repeated
-     * after it was interrupted. Refuses where another has. The state may be changed, as by {@link #write}.
-     */
-    public boolean hasAlready(GroupState state) throws StoreException {
-        if (!restored.exists()) {
-            return false;
-        }
+    /** Whether a restore has been finished here, and the replica has not started since. */
+    public boolean exists() {
+        return restored.exists();
+    }
+
+    /** Refuses unless this very state is the one that {@link #exists}. It is changed, as by {@link #write}. */
+    public void requireSame(GroupState state) throws StoreException {
         state.beginAnew();
         restored.requireSame(state.appliedIndex(), state.digest().toString());
-        return true;
     }
 
     /** Writes the state, which is changed for that: see {@link GroupState#beginAnew}. */

@@ -171,6 +171,17 @@ final class BackupIT {
                                     "us")
                             .output())
                     .contains("a restore overwrites nothing");
+            assertThat(admin(
+                                    "restore",
+                                    "--dry-run",
+                                    "--config",
+                                    file(cluster, "eu-3"),
+                                    "--from-cluster",
+                                    "test",
+                                    "--from-region",
+                                    "us")
+                            .output())
+                    .contains("a restore overwrites nothing");
             Files.move(folder.resolve("first/eu-3"), folder.resolve("spare"));
             restore(cluster, "eu-1", beforeMistake);
             for (String node : renamed.nodes()) {

@@ -194,6 +194,12 @@ public final class BackupReader implements AutoCloseable {
             return Outcome.refused(String.valueOf(taken.getMessage()));
         }
         Fit fit = new Fit(wish, new MovedDatabases(saved, group -> recover(group, wish)));
+        // Before anything is written: else a restore that is given again with another time would leave groups of both.
+        Map<String, Row> before = new TreeMap<>();
+        Outcome repeated = checkRestored(groups, wish, fit, store, before);
+        if (repeated.state() != Outcome.State.DONE) {
+            return repeated;
+        }
         others.removeAll(groups.keySet());
         if (wish.isOfAllGroups()) {
             String prefix = wish.region().orElse(config.region().name()) + "/";
@@ -215,9 +221,36 @@ public final class BackupReader implements AutoCloseable {
                     + ". Each group needs a restore in the region that it is named after, wherever it was at home last";
         }
         return each(groups.keySet(), wish, done, group -> {
+            Row there = before.get(group);
+            if (there != null) {
+                return there;
+            }
             GroupId own = Objects.requireNonNull(groups.get(group));
             return isDryRun ? Row.of(fit.recovered(group, own)) : restore(group, fit, own, store);
         });
+    }
+
+    /**
+     * Checks that the groups which an earlier restore has finished are as this one would make them.
+     *
+     * @param rows gets those groups
+     */
+    private static Outcome checkRestored(
+            Map<String, GroupId> groups, Wish wish, Fit fit, Path store, Map<String, Row> rows) {
+        Function<String, GroupId> ownOf = group -> Objects.requireNonNull(groups.get(group));
+        List<String> restored = groups.keySet().stream()
+                .filter(group -> new RestoredReplica(store, ownOf.apply(group).toString()).exists())
+                .toList();
+        return restored.isEmpty()
+                ? Outcome.done("")
+                : each(restored, wish, "", group -> {
+                    GroupId own = ownOf.apply(group);
+                    Recovery.Recovered recovered = fit.recovered(group, own);
+                    Row row = Row.of(recovered);
+                    new RestoredReplica(store, own.toString()).requireSame(recovered.state());
+                    rows.put(group, row);
+                    return row;
+                });
     }
 
     /** Those of some groups that were there at the goal's time. */
