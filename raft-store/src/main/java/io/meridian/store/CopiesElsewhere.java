@@ -17,6 +17,7 @@ final class CopiesElsewhere {
     /** So many questions must fail before a learner counts as out of reach: one is lost to any short cut. */
     private static final int FAILURES_MAX = 3;
 
+    // By learner: how many questions have failed; 0 for one that has last said that it is starting.
     private final Map<String, Integer> failures = new HashMap<>();
     // By learner that was asked: whether it has a copy, as far as it has said.
     private final Map<String, Boolean> learners = new HashMap<>();
@@ -37,7 +38,7 @@ final class CopiesElsewhere {
     }
 
     /** Notes that a learner runs, and cannot tell yet. */
-    synchronized void isStarting(String learner) {
+    synchronized void noteStarting(String learner) {
         failures.put(learner, 0);
     }
 

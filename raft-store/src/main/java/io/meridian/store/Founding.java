@@ -207,7 +207,7 @@ final class Founding implements Introducer.Listener {
         boolean isStarting = why.getCode() == StoreService.OPENING
                 || (why.getCode() == StoreService.NOT_OPEN_YET && asked.getVersion() == 0);
         if (isStarting) {
-            copies.isStarting(node);
+            copies.noteStarting(node);
         } else if (learners().contains(node) && copies.failed(node)) {
             LOG.info(
                     "group {} may begin without node {}, which cannot be asked for a copy of it: {} ({})",

@@ -161,27 +161,19 @@ final class BackupIT {
             restore(cluster, "eu-3", beforeMistake);
             // As a pod does that was interrupted before it could note its restore.
             restore(cluster, "eu-3", beforeMistake);
-            assertThat(admin(
-                                    "restore",
-                                    "--config",
-                                    file(cluster, "eu-3"),
-                                    "--from-cluster",
-                                    "test",
-                                    "--from-region",
-                                    "us")
-                            .output())
-                    .contains("a restore overwrites nothing");
-            assertThat(admin(
-                                    "restore",
-                                    "--dry-run",
-                                    "--config",
-                                    file(cluster, "eu-3"),
-                                    "--from-cluster",
-                                    "test",
-                                    "--from-region",
-                                    "us")
-                            .output())
-                    .contains("a restore overwrites nothing");
+            for (String mode : List.of("--json", "--dry-run")) {
+                assertThat(admin(
+                                        "restore",
+                                        mode,
+                                        "--config",
+                                        file(cluster, "eu-3"),
+                                        "--from-cluster",
+                                        "test",
+                                        "--from-region",
+                                        "us")
+                                .output())
+                        .contains("a restore overwrites nothing");
+            }
             Files.move(folder.resolve("first/eu-3"), folder.resolve("spare"));
             restore(cluster, "eu-1", beforeMistake);
             for (String node : renamed.nodes()) {
