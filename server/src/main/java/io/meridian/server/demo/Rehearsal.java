@@ -20,8 +20,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Gives a demo cluster everyday work, while the JVM records the classes and methods that it needs: later starts are
- * faster with the recording (JEP 483, 514, 515).
+ * Gives a demo cluster everyday work, while the JVM records the classes that it needs: later starts are faster with the
+ * recording (JEP 483, 514).
  *
  * <p>Clients connect to all nodes, so to leaders, followers and learners, and use single commands, pipelines, each
  * level, and REST.
