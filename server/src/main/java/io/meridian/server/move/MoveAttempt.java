@@ -10,6 +10,7 @@ import io.meridian.router.topology.Topology;
 import io.meridian.server.catalog.Moves;
 import io.meridian.store.DepartingKeys;
 import io.meridian.store.Replica;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -90,6 +91,7 @@ final class MoveAttempt {
 
     /** Copies the keys and switches to the target, behind {@link #settle}; gives the new layout. */
     Layout carryOut(Replica source, Replica target) throws InterruptedException {
+        requireLevel(source, target);
         moves.progress("removes what earlier moves have left", 0, 0);
         ofSource.sweep();
         ofTarget.sweep();
@@ -114,6 +116,7 @@ final class MoveAttempt {
             if (Math.abs(requireCalendars(source, target) - apartMillis) > CALENDARS_MILLIS_MAX) {
                 throw Setback.passing("a clock has jumped");
             }
+            requireLevel(source, target);
             return switchOver(source, target, copy, nodes);
         }
     }
@@ -160,6 +163,17 @@ final class MoveAttempt {
         if (room < bytes + ROOM_BYTES_MIN) {
             throw Setback.lasting("each node needs memory for a copy of the keys, and has only " + Math.max(0, room)
                     + " bytes left: raise limits.maxmemory");
+        }
+    }
+
+    /** Refuses a target that would not run all commands which the keys' clients may use now. */
+    static void requireLevel(io.meridian.engine.entry.Replica source, io.meridian.engine.entry.Replica target) {
+        int level = source.groupLevel();
+        if (target.groupLevel() < level) {
+            List<String> awaited = target.awaited(level);
+            throw Setback.passing("group " + target.group() + " is at level " + target.groupLevel() + ", and "
+                    + source.group() + " at " + level
+                    + (awaited.isEmpty() ? "" : ": to rise it waits for " + String.join(", ", awaited)));
         }
     }
 
