@@ -104,7 +104,7 @@ final class ReplicaSourceTest {
     }
 
     private static String digestOf(GroupFiles files, Goal goal) throws IOException {
-        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE)
+        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE, _ -> false)
                 .state()
                 .digest()
                 .toString();

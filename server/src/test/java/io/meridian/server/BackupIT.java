@@ -9,6 +9,7 @@ import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
 import io.meridian.server.testing.S3Server;
 import io.meridian.store.Replica;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -273,6 +275,46 @@ final class BackupIT {
                 }
             }
         }
+    }
+
+    @Test
+    void aTimeInAGapIsRestoredOnlyWhereTheGroupHadNoDatabase() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(1)
+                .with("backup: {archive-interval: 100ms, folder: " + Files.createDirectory(folder.resolve("saved"))
+                        + "}");
+        Instant whileRemoved;
+        Instant whileLost;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            operator.carryOut("us-1", "add-group?region=us&run=1");
+            backUp(cluster);
+            operator.carryOut("us-1", "remove-group?group=us/1&run=2");
+            whileRemoved = passedMoment(cluster);
+            operator.carryOut("us-1", "add-group?region=us&run=3");
+            backUp(cluster);
+
+            whileLost = passedMoment(cluster);
+            cluster.stop("us-1");
+            cluster.loseDisk("us-1");
+            cluster.start("us-1");
+            cluster.awaitServing();
+            backUp(cluster);
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: anew"), folder.resolve("new"), List.of())) {
+            String config = file(cluster, "us-1");
+            Function<Instant, Ended> restore = time -> admin(
+                    "restore", "--dry-run", "--config", config, "--from-cluster", "test", "--time", time.toString());
+            Ended removed = restore.apply(whileRemoved);
+            assertThat(removed.status()).as(removed.output()).isZero();
+            // The database had no keys when it was last seen, but may have got some.
+            assertThat(restore.apply(whileLost).output()).contains("us/0/ does not tell what was at");
+        }
+    }
+
+    private static void backUp(LocalCluster cluster) {
+        Ended made = admin("backup", "--admin", cluster.adminUrl("us-1"));
+        assertThat(made.status()).as(made.output()).isZero();
     }
 
     /** Adds five digests of a replica that is written to, each of a later index. */

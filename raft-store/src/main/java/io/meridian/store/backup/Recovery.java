@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 
 /**
  * Makes a group's state as it was at some point: loads a backup, compares it with the digest that the running replica
@@ -55,8 +56,14 @@ public final class Recovery {
         this.state = state;
     }
 
-    /** Throws {@link UnusableException} where the goal is not in the target, or a file on the way is damaged. */
-    public static Recovered recover(GroupFiles files, Goal goal, CommandTable commands, Headway headway)
+    /**
+     * Throws {@link UnusableException} where the goal is not in the target, or a file on the way is damaged.
+     *
+     * @param isUnused whether the last state before a gap will do for a time in that gap, because nobody could write
+     *     to the group then; as with one that was removed, and later added again
+     */
+    public static Recovered recover(
+            GroupFiles files, Goal goal, CommandTable commands, Headway headway, Predicate<GroupState> isUnused)
             throws IOException {
         Inventory found = Inventory.read(files);
         Inventory.Reach reach = found.best(goal::isReachedFrom)
@@ -72,7 +79,7 @@ public final class Recovery {
         try (ExecutorService cores =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
             GroupState loaded = SnapshotReader.read(new SnapshotParts(files, backup, headway), commands, cores);
-            return new Recovery(files, backup, headway, loaded).goOn(found, reach, goal);
+            return new Recovery(files, backup, headway, loaded).goOn(found, reach, goal, isUnused);
         } catch (CorruptBytesException corrupt) {
             throw new UnusableException("backup " + backup.id() + " cannot be used: " + corrupt.getMessage());
         }
@@ -100,7 +107,8 @@ public final class Recovery {
                         .isEmpty();
     }
 
-    private Recovered goOn(Inventory found, Inventory.Reach reach, Goal goal) throws IOException {
+    private Recovered goOn(Inventory found, Inventory.Reach reach, Goal goal, Predicate<GroupState> isUnused)
+            throws IOException {
         Archive archive = found.archive(backup.incarnation());
         completeBackup();
         long lastIndex =
@@ -112,7 +120,8 @@ public final class Recovery {
         }
         long millis = state.epochMillis() - state.aheadMillis();
         long knownMillis = Math.max(millis, backup.millis());
-        if (goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis) {
+        boolean isInGap = goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis;
+        if (isInGap && !isUnused.test(state)) {
             throw new UnusableException("the archive in " + files + " does not tell what was at "
                     + goal.time().get() + ": the last moment before its gap is " + Instant.ofEpochMilli(knownMillis)
                     + (reach.mayCatchUp() ? ". If the group still runs, the rest may just not be archived yet" : ""));

@@ -111,7 +111,7 @@ final class GroupBackupsTest {
     }
 
     private Recovery.Recovered recover(Goal goal) throws IOException {
-        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE);
+        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE, _ -> false);
     }
 
     private void recovers(Goal goal, History expected, long index) throws IOException {

@@ -305,7 +305,31 @@ public final class BackupReader implements AutoCloseable {
                 new GroupFiles(target, cluster, group),
                 wish.goal(),
                 AllCommands.TABLE,
-                (step, done, total) -> headway.tell("group " + group + ": " + step, done, total));
+                (step, done, total) -> headway.tell("group " + group + ": " + step, done, total),
+                // Keys that moved there in the gap show in the group that gave them, and only then is that one read.
+                state -> wish.isOfAllGroups() && isUnused(state, newNameOf(group, wish)));
+    }
+
+    private GroupId newNameOf(String group, Wish wish) {
+        GroupId saved = GroupId.parse(group);
+        return wish.region().equals(Optional.of(saved.home().name()))
+                ? new GroupId(config.region(), saved.shard())
+                : saved;
+    }
+
+    /** Whether a group has no keys, and no database is at home in it or on its way there. */
+    private boolean isUnused(GroupState state, GroupId group) {
+        // Of a region that the configuration calls otherwise, it is not known which databases begin there.
+        if (state.size() > 0 || config.topology().nodesOf(group.home()).isEmpty()) {
+            return false;
+        }
+        return config.catalog().databases().stream().noneMatch(database -> {
+            Residence residence = state.residences().get(database.id());
+            return residence == null
+                    ? database.placement().group().equals(group)
+                    : residence.layout().has(residence.group())
+                            || residence.next().has(residence.group());
+        });
     }
 
     /** Recovers groups, and refuses one whose keys would be shown to the users of another database, or to nobody. */

@@ -172,6 +172,9 @@ final class MovedDatabasesIT {
         for (String node : NODES) {
             assertThat(restore(node, MovedDatabasesIT::withSecondGroup, "")).contains("restored into");
         }
+        // As if it had been interrupted between two groups.
+        Files.move(folder.resolve("new-eu-1/store/groups/g-eu_002f1"), folder.resolve("not-restored"));
+        assertThat(restore("eu-1", MovedDatabasesIT::withSecondGroup, "")).endsWith("status 0");
 
         try (Node us = start("us-1");
                 Node eu = start("eu-1")) {
