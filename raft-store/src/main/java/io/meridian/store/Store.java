@@ -150,12 +150,6 @@ public final class Store implements AutoCloseable {
      * one.
      */
     public static Store open(
-            StoreOptions options, PeerTransport transport, PeerChannels channels, CommandTable commands)
-            throws StoreException {
-        return open(options, transport, channels, commands, NodeClock.ofSystem());
-    }
-
-    static Store open(
             StoreOptions options,
             PeerTransport transport,
             PeerChannels channels,

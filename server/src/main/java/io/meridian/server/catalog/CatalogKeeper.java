@@ -133,6 +133,18 @@ public final class CatalogKeeper implements AutoCloseable {
         return store.memoryRules().bytesMax();
     }
 
+    /**
+     * The date and time as the catalog's group has them, or another one: that is what most nodes' clocks said, also
+     * where this node's is wrong. Only this node's where no replica here has heard a leader since the start.
+     */
+    long calendarMicros() {
+        return catalogReplica()
+                .filter(Replica::isServing)
+                .or(() -> store.replicas().stream().filter(Replica::isServing).findFirst())
+                .map(Replica::calendarMicros)
+                .orElseGet(() -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+    }
+
     boolean isFixed() {
         return isFixed;
     }

@@ -56,9 +56,9 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
             TopologyEdit edit = new TopologyEdit(now);
             boolean isCatalogLost = lost.contains(now.catalogGroup());
             if (isCatalogLost) {
-                // The catalog's log is lost, so nothing orders this version. The wall clock makes a later fail-over
+                // The catalog's log is lost, so nothing orders this version. The calendar makes a later fail-over
                 // outrank an abandoned one; the random part keeps two from being equal.
-                edit.skipToVersion(Math.max(now.version() + VERSIONS_LEFT_OUT, System.currentTimeMillis() * 1_000)
+                edit.skipToVersion(Math.max(now.version() + VERSIONS_LEFT_OUT, keeper.calendarMicros())
                         + ThreadLocalRandom.current().nextLong(VERSIONS_LEFT_OUT));
             }
             Table losses = new Table(

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,8 +124,13 @@ public final class DemoCluster implements AutoCloseable {
                 addresses.put(name, "127.0.0.1", port);
             }
         }
-        Serving.Shared shared =
-                new Serving.Shared(addresses, settings.wideArea().between(regions), peerThreads, loops, regions.size());
+        Serving.Shared shared = new Serving.Shared(
+                addresses,
+                settings.wideArea().between(regions),
+                peerThreads,
+                loops,
+                regions.size(),
+                InstantSource.system());
         for (int i = 0; i < settings.regions().size(); i++) {
             for (int j = 0; j < settings.nodesPerRegion(); j++) {
                 DemoConfiguration node = DemoConfiguration.of(settings, i, j);

@@ -40,6 +40,7 @@ import io.meridian.store.Store;
 import io.meridian.store.StoreOptions;
 import io.meridian.store.StoreTuning;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.LinkDelay;
 import io.meridian.store.transport.PeerAddresses;
 import io.meridian.store.transport.PeerChannels;
@@ -54,6 +55,7 @@ import io.meridian.store.transport.TransportThreads;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -125,9 +127,15 @@ public final class Serving implements AutoCloseable {
      * @param addresses where other nodes are; a node adds itself when it listens
      * @param delay an artificial delay of the links between nodes
      * @param nodes how many nodes share the heap
+     * @param wall the wall clock that the node's groups are told of
      */
     public record Shared(
-            PeerAddresses addresses, LinkDelay delay, TransportThreads peerThreads, EventLoops loops, int nodes) {
+            PeerAddresses addresses,
+            LinkDelay delay,
+            TransportThreads peerThreads,
+            EventLoops loops,
+            int nodes,
+            InstantSource wall) {
         /** The parts for a process with a single node. */
         public static Shared of(NodeConfig config) {
             PeerAddresses addresses = new PeerAddresses();
@@ -139,7 +147,8 @@ public final class Serving implements AutoCloseable {
                     LinkDelay.NONE,
                     TransportThreads.start(Math.max(1, config.eventLoops() / 2)),
                     EventLoops.start(config.eventLoops()),
-                    1);
+                    1,
+                    InstantSource.system());
         }
 
         /** One node's part of the heap. */
@@ -172,7 +181,8 @@ public final class Serving implements AutoCloseable {
                     new StoreOptions(config.cluster(), node, config.data().resolve(NodeDirectory.STORE), tuning()),
                     transport,
                     peers,
-                    AllCommands.TABLE));
+                    AllCommands.TABLE,
+                    new NodeClock(System::nanoTime, shared.wall())));
             store.memoryRules(limits.memory());
             limits.onMemory(store::memoryRules);
             this.timer = timer("router-timer");

@@ -3,6 +3,7 @@ package io.meridian.server.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -16,6 +17,9 @@ import io.meridian.server.testing.Operator;
 import io.meridian.store.Members;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -101,6 +105,27 @@ final class LostRegionIT {
                 assertThat(back.run("INCR n")).isEqualTo("1");
                 assertThat(back.run("EXISTS kept after lost")).isEqualTo("2");
             }
+        }
+    }
+
+    /** Else a fail-over that was given up could outrank a later one, by the clock of a single node. */
+    @Test
+    void aFailOverOfTheCatalogIsDatedByMostClocksAndNotByTheNodeThatWasAsked() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "").with("raft: {election: 700ms}");
+        Duration ahead = Duration.ofDays(1);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder, List.of());
+                Operator operator = new Operator(cluster)) {
+            for (String node : plan.nodes()) {
+                cluster.setClockAhead(node, node.equals("eu-2") ? Duration.ZERO : ahead);
+                cluster.start(node);
+            }
+            cluster.awaitServing();
+            cluster.kill("ap-1", "ap-2", "ap-3");
+
+            operator.carryOut("eu-2", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            assertThat(Instant.EPOCH.plus(cluster.node("eu-2").topology().version(), ChronoUnit.MICROS))
+                    .isCloseTo(Instant.now().plus(ahead), within(1, ChronoUnit.HOURS));
         }
     }
 

@@ -25,6 +25,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -49,6 +51,7 @@ public final class LocalCluster implements AutoCloseable {
     private final PeerAddresses addresses = new PeerAddresses();
     // Nodes that are not in the plan, and whether each asks by itself to be added.
     private final Map<String, Boolean> newcomers = new ConcurrentHashMap<>();
+    private final Map<String, Duration> clocksAhead = new ConcurrentHashMap<>();
     private final TransportThreads peerThreads;
     private final EventLoops loops = EventLoops.start(THREADS);
     private volatile long oneWayNanos;
@@ -113,6 +116,11 @@ public final class LocalCluster implements AutoCloseable {
         return "127.0.0.1:" + peerPorts.get(name);
     }
 
+    /** Sets a node's wall clock ahead of this machine's, whether the node runs or not. */
+    public void setClockAhead(String name, Duration ahead) {
+        clocksAhead.put(name, ahead);
+    }
+
     /** Starts a node that does not run, with the data that it had. */
     public void start(String name) throws StartException {
         try {
@@ -133,7 +141,8 @@ public final class LocalCluster implements AutoCloseable {
                                     delay(),
                                     peerThreads,
                                     loops,
-                                    plan.nodes().size()))));
+                                    plan.nodes().size(),
+                                    () -> Instant.now().plus(clocksAhead.getOrDefault(name, Duration.ZERO))))));
         } catch (ConfigException refused) {
             throw new IllegalStateException("a test's configuration is refused", refused);
         }
