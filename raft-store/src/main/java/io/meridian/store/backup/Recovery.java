@@ -38,6 +38,7 @@ public final class Recovery {
      * @param millis the moment of its last entry, by the calendar
      * @param digest as the group's replicas had it at this index
      * @param databases by id; also those that only a later backup names, for the archive may have their keys
+     * @param isBeforeGap whether the wanted time lies in a gap, and this is the last state before that
      * @param damage where the newest was asked for: what is wrong with a newer backup, which was done without
      */
     public record Recovered(
@@ -47,6 +48,7 @@ public final class Recovery {
             long millis,
             String digest,
             Map<Integer, String> databases,
+            boolean isBeforeGap,
             Optional<String> damage) {}
 
     private Recovery(GroupFiles files, Backup backup, Headway headway, GroupState state) {
@@ -59,8 +61,8 @@ public final class Recovery {
     /**
      * Throws {@link UnusableException} where the goal is not in the target, or a file on the way is damaged.
      *
-     * @param isUnused whether the last state before a gap will do for a time in that gap, because nobody could write
-     *     to the group then; as with one that was removed, and later added again
+     * @param isUnused whether the group had no database in its last state before a gap; that state then also stands for
+     *     times in the gap
      */
     public static Recovered recover(
             GroupFiles files, Goal goal, CommandTable commands, Headway headway, Predicate<GroupState> isUnused)
@@ -128,7 +130,8 @@ public final class Recovery {
         }
         String digest = index == backup.position().index() ? backup.digest() : digest();
         Optional<String> damage = goal.equals(Goal.NEWEST) ? found.damageAfter(backup) : Optional.empty();
-        return new Recovered(state, backup, index, millis, digest, found.databases(backup.incarnation()), damage);
+        return new Recovered(
+                state, backup, index, millis, digest, found.databases(backup.incarnation()), isInGap, damage);
     }
 
     /** Refuses a time that the calendar has passed again later: only the operator knows which pass is meant. */

@@ -96,7 +96,7 @@ public final class BackupReader implements AutoCloseable {
         if (groups.isEmpty()) {
             return new Outcome(Outcome.State.FAILED, target + " has no backup of cluster " + cluster);
         }
-        MovedDatabases moved = new MovedDatabases(saved, group -> recover(group, wish));
+        MovedDatabases moved = new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, wish)));
         return each(groups, wish, "all that a restore needs is whole", group -> {
             // Its state is let go of before another group's is looked at.
             Row row = whole(group, recover(group, wish), moved);
@@ -193,12 +193,12 @@ public final class BackupReader implements AutoCloseable {
         } catch (StoreException taken) {
             return Outcome.refused(String.valueOf(taken.getMessage()));
         }
-        Fit fit = new Fit(wish, new MovedDatabases(saved, group -> recover(group, wish)));
+        Fit fit = new Fit(wish, new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, wish))));
         // Before anything is written: else a restore that is given again with another time would leave groups of both.
-        Map<String, Row> before = new TreeMap<>();
-        Outcome repeated = checkRestored(groups, wish, fit, store, before);
-        if (repeated.state() != Outcome.State.DONE) {
-            return repeated;
+        Map<String, Row> alreadyRestored = new TreeMap<>();
+        Optional<Outcome> unlike = checkRestored(groups, wish, fit, store, alreadyRestored);
+        if (unlike.isPresent()) {
+            return unlike.get();
         }
         others.removeAll(groups.keySet());
         if (wish.isOfAllGroups()) {
@@ -221,7 +221,7 @@ public final class BackupReader implements AutoCloseable {
                     + ". Each group needs a restore in the region that it is named after, wherever it was at home last";
         }
         return each(groups.keySet(), wish, done, group -> {
-            Row there = before.get(group);
+            Row there = alreadyRestored.get(group);
             if (there != null) {
                 return there;
             }
@@ -231,26 +231,28 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Checks that the groups which an earlier restore has finished are as this one would make them.
+     * Checks that the groups which an earlier restore has finished are as this one would make them; empty if so.
      *
      * @param rows gets those groups
      */
-    private static Outcome checkRestored(
+    private static Optional<Outcome> checkRestored(
             Map<String, GroupId> groups, Wish wish, Fit fit, Path store, Map<String, Row> rows) {
         Function<String, GroupId> ownOf = group -> Objects.requireNonNull(groups.get(group));
         List<String> restored = groups.keySet().stream()
                 .filter(group -> new RestoredReplica(store, ownOf.apply(group).toString()).exists())
                 .toList();
-        return restored.isEmpty()
-                ? Outcome.done("")
-                : each(restored, wish, "", group -> {
-                    GroupId own = ownOf.apply(group);
-                    Recovery.Recovered recovered = fit.recovered(group, own);
-                    Row row = Row.of(recovered);
-                    new RestoredReplica(store, own.toString()).requireSame(recovered.state());
-                    rows.put(group, row);
-                    return row;
-                });
+        if (restored.isEmpty()) {
+            return Optional.empty();
+        }
+        Outcome checked = each(restored, wish, "", group -> {
+            GroupId own = ownOf.apply(group);
+            Recovery.Recovered recovered = fit.recovered(group, own);
+            Row row = Row.of(recovered);
+            new RestoredReplica(store, own.toString()).requireSame(recovered.state());
+            rows.put(group, row);
+            return row;
+        });
+        return checked.state() == Outcome.State.DONE ? Optional.empty() : Optional.of(checked);
     }
 
     /** Those of some groups that were there at the goal's time. */
@@ -306,7 +308,8 @@ public final class BackupReader implements AutoCloseable {
                 wish.goal(),
                 AllCommands.TABLE,
                 (step, done, total) -> headway.tell("group " + group + ": " + step, done, total),
-                // Keys that moved there in the gap show in the group that gave them, and only then is that one read.
+                // Keys may have moved here during the gap. Only the giving group's backup shows that, and only a
+                // restore of all groups reads it.
                 state -> wish.isOfAllGroups() && isUnused(state, newNameOf(group, wish)));
     }
 
@@ -327,8 +330,8 @@ public final class BackupReader implements AutoCloseable {
             Residence residence = state.residences().get(database.id());
             return residence == null
                     ? database.placement().group().equals(group)
-                    : residence.layout().has(residence.group())
-                            || residence.next().has(residence.group());
+                    : residence.stage() == Residence.Stage.ARRIVING
+                            || residence.layout().has(residence.group());
         });
     }
 

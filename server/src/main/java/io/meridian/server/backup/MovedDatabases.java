@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -25,11 +26,23 @@ final class MovedDatabases {
     /** Recovers a group as of the moment that is wanted. */
     @FunctionalInterface
     interface Recovering {
-        Recovery.Recovered recover(String group) throws IOException;
+        Seen recover(String group) throws IOException;
     }
 
-    /** @param millis the last moment that its backup is known to show */
-    private record Seen(Map<Integer, Residence> residences, long millis) {}
+    /**
+     * What is kept of a recovered group.
+     *
+     * @param millis the last moment that its backup is known to show
+     * @param isBeforeGap whether the group went on after that, unseen, until the moment that is wanted
+     */
+    record Seen(Map<Integer, Residence> residences, long millis, boolean isBeforeGap) {
+        static Seen of(Recovery.Recovered recovered) {
+            return new Seen(
+                    recovered.state().residences(),
+                    Math.max(recovered.millis(), recovered.backup().millis()),
+                    recovered.isBeforeGap());
+        }
+    }
 
     /** @param saved the groups that have backups */
     MovedDatabases(Set<String> saved, Recovering recovering) {
@@ -39,16 +52,12 @@ final class MovedDatabases {
 
     /** Notes a group that has been recovered, so that it need not be again. */
     void note(String group, Recovery.Recovered recovered) {
-        seen.put(
-                group,
-                new Seen(
-                        recovered.state().residences(),
-                        Math.max(recovered.millis(), recovered.backup().millis())));
+        seen.put(group, Seen.of(recovered));
     }
 
     private Seen of(String group) throws IOException {
         if (!seen.containsKey(group)) {
-            note(group, recovering.recover(group));
+            seen.put(group, recovering.recover(group));
         }
         return Objects.requireNonNull(seen.get(group));
     }
@@ -58,6 +67,7 @@ final class MovedDatabases {
      * {@link UnusableException} where it gives keys to a group whose backup lacks them.
      */
     Layout requireWhole(Database database, String group) throws IOException {
+        requireNoSwitchIntoGap(database, group);
         Layout holding = newest(database, layoutIn(group, database));
         if (holding.generation() == 0) {
             return holding;
@@ -73,6 +83,20 @@ final class MovedDatabases {
             }
         }
         return holding;
+    }
+
+    /** Refuses to take a move back where the new group may have opened, and taken writes, in a gap of its archive. */
+    private void requireNoSwitchIntoGap(Database database, String group) throws IOException {
+        Residence residence = of(group).residences().get(database.id());
+        Optional<String> receiver =
+                residence == null ? Optional.empty() : residence.next().receiverSince(residence.layout());
+        if (receiver.isPresent()
+                && saved.contains(receiver.get())
+                && of(receiver.get()).isBeforeGap()) {
+            throw new UnusableException("keys of database '" + database.name() + "' were being switched to group "
+                    + receiver.get() + ", whose archive has a gap then: restore all regions with --time "
+                    + Instant.ofEpochMilli(of(receiver.get()).millis()));
+        }
     }
 
     private Layout newest(Database database, Layout known) throws IOException {

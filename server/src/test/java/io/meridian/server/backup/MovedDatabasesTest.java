@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.engine.keyspace.Residence;
+import io.meridian.router.topology.Database;
+import io.meridian.server.Configs;
+import io.meridian.server.backup.MovedDatabases.Seen;
+import io.meridian.server.config.ConfigLoader;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class MovedDatabasesTest {
+    @Test
+    void aSwitchIsTakenBackOnlyWhereTheNewGroupIsKnownNotToHaveOpened(@TempDir Path folder) throws Exception {
+        Database database = ConfigLoader.parse("us-1", Configs.alone("us-1", folder), folder, Map.of())
+                .config()
+                .catalog()
+                .databases()
+                .getFirst();
+        Layout first = database.firstLayout();
+        Residence left =
+                new Residence(first.main(), first, first.moved(Bytes.EMPTY, "eu/1"), Residence.Stage.LEFT, 1, 0);
+
+        assertThat(backups(database, left, false).requireWhole(database, left.group()))
+                .isEqualTo(first);
+        assertThatThrownBy(() -> backups(database, left, true).requireWhole(database, left.group()))
+                .hasMessageContaining("group eu/1, whose archive has a gap then")
+                .hasMessageEndingWith("--time 1970-01-01T00:00:01Z");
+    }
+
+    private static MovedDatabases backups(Database database, Residence left, boolean hasReceiverGap) {
+        return new MovedDatabases(
+                Set.of(left.group(), "eu/1"),
+                group -> group.equals(left.group())
+                        ? new Seen(Map.of(database.id(), left), 2_000, false)
+                        : new Seen(Map.of(), 1_000, hasReceiverGap));
+    }
+}
