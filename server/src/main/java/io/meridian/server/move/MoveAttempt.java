@@ -116,7 +116,6 @@ final class MoveAttempt {
             if (Math.abs(requireCalendars(source, target) - apartMillis) > CALENDARS_MILLIS_MAX) {
                 throw Setback.passing("a clock has jumped");
             }
-            requireLevel(source, target);
             return switchOver(source, target, copy, nodes);
         }
     }
@@ -215,6 +214,8 @@ final class MoveAttempt {
         ofSource.take(Step.LEAVE, to);
         long leftMicros = source.calendarMicros();
         awaitHere(ofSource.entry());
+        // Again, now that the source takes no more writes to these keys: its level may have risen meanwhile.
+        requireLevel(source, target);
         lastRoundNanos = OptionalLong.of(System.nanoTime());
         copy.round();
         // A key that was shown as ended must not come back in a group whose time is a little behind.
