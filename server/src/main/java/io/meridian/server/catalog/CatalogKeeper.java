@@ -21,6 +21,7 @@ import io.meridian.store.Store;
 import io.meridian.store.files.FileTrouble;
 import io.meridian.store.files.StoreException;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,13 +135,12 @@ public final class CatalogKeeper implements AutoCloseable {
     }
 
     /**
-     * The date and time as the catalog's group has them, or another one: that is what most nodes' clocks said, also
-     * where this node's is wrong. Only this node's where no replica here has heard a leader since the start.
+     * The date and time by the calendar of the group that this node has heard of last, which most of its clocks have
+     * agreed on. By this node's own clock only where it has heard of none.
      */
     long calendarMicros() {
-        return catalogReplica()
-                .filter(Replica::isServing)
-                .or(() -> store.replicas().stream().filter(Replica::isServing).findFirst())
+        return store.replicas().stream()
+                .min(Comparator.comparingLong(Replica::stalenessMillis))
                 .map(Replica::calendarMicros)
                 .orElseGet(() -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
     }
