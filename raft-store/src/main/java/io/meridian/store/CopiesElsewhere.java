@@ -54,7 +54,7 @@ final class CopiesElsewhere {
         hasVoterCopy = true;
     }
 
-    /** Those of the learners that have a copy, or have not been asked yet; the group may begin where there is none. */
+    /** The learners that have a copy, or are still to answer; the group may begin when there are none. */
     synchronized List<String> toAsk(Collection<String> all) {
         return those(all, true);
     }

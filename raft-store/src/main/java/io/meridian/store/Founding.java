@@ -158,7 +158,7 @@ final class Founding implements Introducer.Listener {
     void ask() {
         Standing now = standing.get();
         boolean isStuck = isLost || !unlike.isEmpty() || !holders().isEmpty() || declined.get() >= DECLINED_MAX;
-        if (!now.mayTakePart() && (!isStuck || introducer.hasPaused())) {
+        if (!now.mayTakePart() && (!isStuck || introducer.takeTurn())) {
             askToBegin(now);
         }
     }

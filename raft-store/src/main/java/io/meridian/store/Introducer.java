@@ -47,7 +47,7 @@ final class Introducer {
     }
 
     /** Whether the pause between two questions is over; if so, the next one begins. */
-    boolean hasPaused() {
+    boolean takeTurn() {
         boolean isTime = System.nanoTime() - askedNanos >= PAUSE_NANOS;
         if (isTime) {
             askedNanos = System.nanoTime();

@@ -141,7 +141,7 @@ final class Introductions {
                 founding.ask();
             }
         } else if ((!hasPlace || (wanted.version() > 0 && freshness.stalenessNanos() > STALE_NANOS))
-                && introducer.hasPaused()) {
+                && introducer.takeTurn()) {
             // The leader knows whether the group has this replica, and lets it in when it should.
             introducer.ask(mayLead(wanted), false, this::answered);
         }

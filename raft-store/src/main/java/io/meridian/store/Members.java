@@ -137,8 +137,8 @@ public final class Members {
     }
 
     /**
-     * Why no write may be taken here as far as the members go; null where one may. None is in an epoch that is left
-     * behind, nor while a new one has only the voter that it goes on from: one more lost disk would lose the write.
+     * Why writes are refused here, or null. They are refused in an epoch that a fail-over has ended, and while a new
+     * epoch has only its first voter: one more lost disk would lose them.
      *
      * @param knownEpoch the newest that the write's origin has heard of
      */

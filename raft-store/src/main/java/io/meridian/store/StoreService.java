@@ -27,12 +27,12 @@ import java.util.function.Predicate;
 /** Answers the questions of other nodes' stores. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     /**
-     * Answers an introduction where the node has no files of the group, or not yet. Used for nothing else, so that the
-     * asker can tell "still starting" from "unreachable".
+     * Answers an introduction while the replica is not open: always at version 0 of the topology, later only where the
+     * node has no files of the group. The asker waits for such a node at version 0 only.
      */
     static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
 
-    /** Answers an introduction where the node has files of the group, and cannot tell yet what they hold. */
+    /** Answers one after version 0, where the node has files of the group that it has not read yet. The asker waits. */
     static final Status.Code OPENING = Status.Code.ABORTED;
 
     private final PeerIdentity self;
@@ -91,7 +91,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         boolean hasKept = folder != null && (folder.floor() > 0 || folder.newestSnapshot() > 0);
         // Until it is open, a replica has neither read its log nor asked the learners for copies.
         if (folder == null || (replica == null && !hasKept)) {
-            // At version 0 the asker waits in any case, and one of an older build only for NOT_OPEN_YET.
+            // Older builds wait only for NOT_OPEN_YET, and only at version 0: so that stays the answer there.
             boolean isOpening = introduction.getVersion() > 0 && (folder != null || hasFiles.test(group));
             answer.onError((isOpening ? OPENING : NOT_OPEN_YET)
                     .toStatus()

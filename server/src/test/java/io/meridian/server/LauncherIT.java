@@ -111,7 +111,9 @@ final class LauncherIT {
     }
 
     private static Map<String, String> recording(Path cache) {
-        return Map.of("MERIDIAN_JAVA_OPTS", "-XX:AOTCacheOutput=" + cache);
+        return Map.of(
+                "MERIDIAN_JAVA_OPTS",
+                "-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:AOTCacheOutput=" + cache);
     }
 
     @Test

@@ -29,7 +29,7 @@ final class CompatibilityPage {
         | the words of a command; more also end the connection | 1,048,576 |  |
         | a string | 64 MiB |  |
         | a reply, also that of EXEC as a whole: its strings, and 8 bytes for each item | 10 MiB | `limits.reply-bytes` |
-        | replies to the reads that go to the leader together with writes: those right behind a write in a pipeline, also of other clients | 64 MiB |  |
+        | the replies to reads that directly follow a write in a pipeline, together; clients share this limit | 64 MiB |  |
         | the items of a reply, where the notes below say so | 1,048,576 |  |
         | the text of a script | 512 KiB |  |
         | instructions of one run of a script, and bytes that it allocates; it ends there, and what it has written stays | 100,000,000; 64 MiB |  |
