@@ -4,7 +4,6 @@ package io.meridian.engine.command;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,25 +33,10 @@ public enum AclCategory {
     /** The commands of Redis' module for documents. */
     JSON;
 
-    // Categories that Redis states by hand, too, in the place of the family's: the command acts on others' ground.
-    private static final Map<String, List<AclCategory>> STATED = Map.of(
-            "COMMAND", List.of(CONNECTION),
-            "WAIT", List.of(CONNECTION),
-            "WAITAOF", List.of(CONNECTION),
-            "ROLE", List.of(ADMIN, DANGEROUS),
-            "DBSIZE", List.of(KEYSPACE),
-            "FLUSHALL", List.of(KEYSPACE),
-            "FLUSHDB", List.of(KEYSPACE),
-            "SWAPDB", List.of(KEYSPACE),
-            "SORT", List.of(SET, SORTEDSET, LIST),
-            "SORT_RO", List.of(SET, SORTEDSET, LIST));
-
     /** All categories of a command; derived as server.c's setImplicitACLCategories does, plus its family's own. */
     public static Set<AclCategory> of(Spec spec) {
         Set<AclCategory> all = EnumSet.noneOf(AclCategory.class);
-        String name = spec.name();
-        int bar = name.indexOf('|');
-        List<AclCategory> stated = STATED.getOrDefault(bar < 0 ? name : name.substring(0, bar), List.of());
+        List<AclCategory> stated = spec.statedCategories();
         all.addAll(stated);
         // A container has no category of its own in Redis, unless it can be called alone.
         if (stated.isEmpty() && (!spec.isContainer() || spec.accepts(1))) {

@@ -11,6 +11,7 @@ import io.meridian.engine.keyspace.KeyEvent;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.LongQueryException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,11 @@ public abstract sealed class Command {
     }
 
     public abstract Parser<?> parser();
+
+    /** This command, with these ACL categories instead of its family's. Those that follow from its flags stay. */
+    public final Command categories(AclCategory... stated) {
+        return with(spec.categories(List.of(stated)));
+    }
 
     /** This command, which tells of an event that is not called like it. */
     public final Command tells(KeyEvent event) {

@@ -26,6 +26,7 @@ public final class Spec {
     // Never changed; without the wrapper that would say so, because it is looked at with each command.
     private final EnumSet<Flag> flags;
     private final boolean addsNothing;
+    private final List<AclCategory> statedCategories;
     private final KeyEvent event;
     private final Spread spread;
     private final boolean subcommand;
@@ -53,6 +54,7 @@ public final class Spec {
                 || (!flags.contains(Flag.DENYOOM)
                         && !keys.isEmpty()
                         && keys.stream().allMatch(spec -> spec.flags().contains(KeyFlag.DELETE)));
+        this.statedCategories = List.of();
         this.event = KeyEvent.like(name);
         this.spread = Spread.ONE;
         this.subcommand = name.indexOf('|') >= 0;
@@ -62,7 +64,15 @@ public final class Spec {
         this.container = false;
     }
 
-    private Spec(Spec row, KeyEvent event, Spread spread, int groupLevel, int fixedBelow, int id, boolean container) {
+    private Spec(
+            Spec row,
+            List<AclCategory> statedCategories,
+            KeyEvent event,
+            Spread spread,
+            int groupLevel,
+            int fixedBelow,
+            int id,
+            boolean container) {
         this.name = row.name;
         this.arity = row.arity;
         this.keys = row.keys;
@@ -70,6 +80,7 @@ public final class Spec {
         this.family = row.family;
         this.flags = row.flags;
         this.addsNothing = row.addsNothing;
+        this.statedCategories = statedCategories;
         this.event = event;
         this.spread = spread;
         this.subcommand = row.subcommand;
@@ -79,25 +90,34 @@ public final class Spec {
         this.container = container;
     }
 
+    Spec categories(List<AclCategory> stated) {
+        return new Spec(this, stated, event, spread, groupLevel, fixedBelow, id, container);
+    }
+
+    /** The ACL categories that the command has instead of its family's; mostly none. */
+    List<AclCategory> statedCategories() {
+        return statedCategories;
+    }
+
     Spec tells(KeyEvent other) {
-        return new Spec(this, other, spread, groupLevel, fixedBelow, id, container);
+        return new Spec(this, statedCategories, other, spread, groupLevel, fixedBelow, id, container);
     }
 
     Spec spread(Spread how) {
-        return new Spec(this, event, how, groupLevel, fixedBelow, id, container);
+        return new Spec(this, statedCategories, event, how, groupLevel, fixedBelow, id, container);
     }
 
     Spec atLevel(int level) {
-        return new Spec(this, event, spread, level, fixedBelow, id, container);
+        return new Spec(this, statedCategories, event, spread, level, fixedBelow, id, container);
     }
 
     Spec fixedBelow(int level) {
-        return new Spec(this, event, spread, groupLevel, level, id, container);
+        return new Spec(this, statedCategories, event, spread, groupLevel, level, id, container);
     }
 
     /** The row as it stands in one table; another table may have it at another place. */
     Spec inTable(int position, boolean hasSubcommands) {
-        return new Spec(this, event, spread, groupLevel, fixedBelow, position, hasSubcommands);
+        return new Spec(this, statedCategories, event, spread, groupLevel, fixedBelow, position, hasSubcommands);
     }
 
     public String name() {

@@ -16,6 +16,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
@@ -40,12 +41,16 @@ public final class KeyspaceCommands {
             GENERIC.read("SCAN", -2, NONE, "2.8.0", KeyspaceCommands::scan, WALKS)
                     .spread(Spread.IN_TURN),
             SERVER.read("DBSIZE", 1, NONE, "1.0.0", args -> keys -> Reply.Int.of(keys.size()), FAST)
+                    .categories(AclCategory.KEYSPACE)
                     .spread(Spread.ALL_SUM),
             SERVER.write("FLUSHDB", -1, NONE, "1.0.0", KeyspaceCommands::flushdb, DANGEROUS, REMOVES, AUDITED)
+                    .categories(AclCategory.KEYSPACE)
                     .spread(Spread.ALL_ALIKE),
             SERVER.write("FLUSHALL", -1, NONE, "1.0.0", KeyspaceCommands::flushall, DANGEROUS, REMOVES, AUDITED)
+                    .categories(AclCategory.KEYSPACE)
                     .spread(Spread.ALL_ALIKE),
             SERVER.write("SWAPDB", 3, NONE, "4.0.0", KeyspaceCommands::swapdb, FAST, DANGEROUS, REMOVES, AUDITED)
+                    .categories(AclCategory.KEYSPACE)
                     .spread(Spread.ALL_ALIKE));
 
     /**

@@ -16,6 +16,7 @@ import static io.meridian.engine.command.KeySpec.unknown;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
@@ -45,8 +46,10 @@ public final class SortCommands {
                             DENYOOM,
                             DANGEROUS,
                             FOLLOWS_PATTERNS)
+                    .categories(AclCategory.SET, AclCategory.SORTEDSET, AclCategory.LIST)
                     .tells(KeyEvent.SORTSTORE),
-            GENERIC.read("SORT_RO", -2, READ, "7.0.0", SortCommands::sortOnly, DANGEROUS, FOLLOWS_PATTERNS));
+            GENERIC.read("SORT_RO", -2, READ, "7.0.0", SortCommands::sortOnly, DANGEROUS, FOLLOWS_PATTERNS)
+                    .categories(AclCategory.SET, AclCategory.SORTEDSET, AclCategory.LIST));
 
     private SortCommands() {}
 

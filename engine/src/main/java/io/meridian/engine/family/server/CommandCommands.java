@@ -29,18 +29,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** COMMAND: what commands there are, and where the keys of a command line stand. */
 public final class CommandCommands {
-    public static final List<Command> ALL = List.of(
-            SERVER.local("COMMAND", -1, "2.8.13", _ -> CommandCommands::all, LOADING, STALE, UNORDERED),
-            SERVER.local("COMMAND|COUNT", 2, "2.8.13", _ -> CommandCommands::count, LOADING, STALE),
-            SERVER.local("COMMAND|INFO", -2, "2.8.13", CommandCommands::info, LOADING, STALE),
-            SERVER.local("COMMAND|DOCS", -2, "7.0.0", CommandCommands::docs, LOADING, STALE, UNORDERED),
-            SERVER.local("COMMAND|LIST", -2, "7.0.0", CommandCommands::list, LOADING, STALE),
-            SERVER.local("COMMAND|GETKEYS", -3, "2.8.13", args -> keys(args, false), LOADING, STALE),
-            SERVER.local("COMMAND|GETKEYSANDFLAGS", -3, "7.0.0", args -> keys(args, true), LOADING, STALE),
-            SERVER.local("COMMAND|HELP", 2, "5.0.0", _ -> _ -> help(), LOADING, STALE));
+    public static final List<Command> ALL = Stream.of(
+                    SERVER.local("COMMAND", -1, "2.8.13", _ -> CommandCommands::all, LOADING, STALE, UNORDERED),
+                    SERVER.local("COMMAND|COUNT", 2, "2.8.13", _ -> CommandCommands::count, LOADING, STALE),
+                    SERVER.local("COMMAND|INFO", -2, "2.8.13", CommandCommands::info, LOADING, STALE),
+                    SERVER.local("COMMAND|DOCS", -2, "7.0.0", CommandCommands::docs, LOADING, STALE, UNORDERED),
+                    SERVER.local("COMMAND|LIST", -2, "7.0.0", CommandCommands::list, LOADING, STALE),
+                    SERVER.local("COMMAND|GETKEYS", -3, "2.8.13", args -> keys(args, false), LOADING, STALE),
+                    SERVER.local("COMMAND|GETKEYSANDFLAGS", -3, "7.0.0", args -> keys(args, true), LOADING, STALE),
+                    SERVER.local("COMMAND|HELP", 2, "5.0.0", _ -> _ -> help(), LOADING, STALE))
+            .map(row -> row.categories(AclCategory.CONNECTION))
+            .toList();
 
     private static final Reply.Failure UNKNOWN = new Reply.Failure("ERR Invalid command specified");
     private static final Reply.Failure NO_KEYS = new Reply.Failure("ERR The command has no key arguments");

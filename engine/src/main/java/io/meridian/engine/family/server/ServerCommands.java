@@ -19,6 +19,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
 import io.meridian.engine.command.Flag;
@@ -44,9 +45,12 @@ public final class ServerCommands {
     public static final List<Command> ALL = List.of(
             SERVER.local("INFO", -1, "1.0.0", ServerCommands::info, LOADING, STALE, DANGEROUS, DIAGNOSES),
             SERVER.local("TIME", 1, "2.6.0", _ -> new Time(), LOADING, STALE, FAST),
-            SERVER.local("ROLE", 1, "2.8.12", _ -> _ -> role(), NOSCRIPT, LOADING, STALE, FAST),
-            SERVER.local("WAIT", 3, "3.0.0", ServerCommands::waitForRegions, BLOCKING),
-            SERVER.local("WAITAOF", 4, "7.2.0", ServerCommands::waitForDisks, BLOCKING),
+            SERVER.local("ROLE", 1, "2.8.12", _ -> _ -> role(), NOSCRIPT, LOADING, STALE, FAST)
+                    .categories(AclCategory.ADMIN, AclCategory.DANGEROUS),
+            SERVER.local("WAIT", 3, "3.0.0", ServerCommands::waitForRegions, BLOCKING)
+                    .categories(AclCategory.CONNECTION),
+            SERVER.local("WAITAOF", 4, "7.2.0", ServerCommands::waitForDisks, BLOCKING)
+                    .categories(AclCategory.CONNECTION),
             SERVER.container("CONFIG", "2.0.0"),
             SERVER.local("CONFIG|GET", -3, "2.0.0", ServerCommands::settings, CONFIG),
             SERVER.local("CONFIG|SET", -4, "2.0.0", ServerCommands::configure, CONFIG_SET),
