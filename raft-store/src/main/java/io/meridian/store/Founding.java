@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Founding implements Introducer.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
-    /** So often other voters may put off remembering this one before it asks only once a second. */
+    /** After this many refusals to remember it, the voter asks only once a second. */
     private static final int DECLINED_MAX = 20;
 
     private final String self;
@@ -42,7 +42,7 @@ final class Founding implements Introducer.Listener {
     // By voter: how what it would begin with differs from what this one would.
     private final Map<String, String> unlike = new ConcurrentHashMap<>();
     private final AtomicReference<Standing> standing;
-    private final CopiesElsewhere copies = new CopiesElsewhere();
+    private final CopiesElsewhere copies;
     private final AtomicInteger declined = new AtomicInteger();
     private final boolean isAlone;
     // Whether this is a lone voter that has lost its disk: nobody can let it in again.
@@ -57,6 +57,7 @@ final class Founding implements Introducer.Listener {
             Introducer introducer,
             Seats seats,
             ReplicaFolder folder,
+            CopiesElsewhere copies,
             Consumer<String> whenRefused,
             Consumer<String> whenLeads) {
         Membership membership = seats.wanted();
@@ -65,6 +66,7 @@ final class Founding implements Introducer.Listener {
         this.introducer = introducer;
         this.seats = seats;
         this.folder = folder;
+        this.copies = copies;
         this.whenRefused = whenRefused;
         this.whenLeads = whenLeads;
         // A learner has promised nothing: it needs nobody's memory.
@@ -208,7 +210,7 @@ final class Founding implements Introducer.Listener {
                 || (why.getCode() == StoreService.NOT_OPEN_YET && asked.getVersion() == 0);
         if (isStarting) {
             copies.noteStarting(node);
-        } else if (learners().contains(node) && copies.failed(node)) {
+        } else if (learners().contains(node) && copies.failed(node, System.nanoTime())) {
             LOG.info(
                     "group {} may begin without node {}, which cannot be asked for a copy of it: {} ({})",
                     group,

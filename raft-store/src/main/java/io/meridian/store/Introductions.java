@@ -53,6 +53,7 @@ final class Introductions {
             Seats seats,
             Freshness freshness,
             ReplicaFolder folder,
+            CopiesElsewhere copies,
             Consumer<String> whenReplaced) {
         this.self = self;
         this.introducer = new Introducer(self, channels, seats, folder);
@@ -62,7 +63,8 @@ final class Introductions {
         this.freshness = freshness;
         this.folder = folder;
         this.whenReplaced = whenReplaced;
-        this.founding = new Founding(self.node(), introducer, seats, folder, this::takeSeat, node -> leader = node);
+        this.founding =
+                new Founding(self.node(), introducer, seats, folder, copies, this::takeSeat, node -> leader = node);
         this.hasPlace = membership.version() == 0
                 && (!membership.founders().contains(self.node())
                         || membership.founders().size() == 1);

@@ -49,8 +49,11 @@ public final class Members {
         this.raft = raft;
         this.seats = raft.seats();
         this.folder = folder;
-        this.introductions =
-                new Introductions(store.transport().self(), store.channels(), seats, freshness, folder, applier::stop);
+        // By default about as long as a node that restarts takes to open its port.
+        CopiesElsewhere copies =
+                new CopiesElsewhere(Duration.ofMillis(3L * store.tuning().electionTimeoutMillis()));
+        this.introductions = new Introductions(
+                store.transport().self(), store.channels(), seats, freshness, folder, copies, applier::stop);
         // One timeout for the entries in flight, and one more until JRaft gives up.
         Duration patience = Duration.ofMillis(2L * store.tuning().electionTimeoutMillis());
         this.changes = new MemberChanges(
@@ -163,7 +166,7 @@ public final class Members {
 
     /** Whether the replica has anything of its group, applied or only in its log. */
     boolean hasEntries() {
-        return replica.appliedIndex() > 0 || raft.mayReach(1);
+        return replica.appliedIndex() > 0 || raft.mayHaveEntries();
     }
 
     Introductions introductions() {

@@ -60,6 +60,8 @@ final class RaftMember implements Supplier<Node> {
     private volatile String name = "";
     private volatile boolean isStarted;
     private volatile boolean isClosed;
+    // Whether the log had entries when Raft was last stopped for a restart.
+    private volatile boolean hadEntries;
 
     RaftMember(
             Store store,
@@ -178,6 +180,11 @@ final class RaftMember implements Supplier<Node> {
         return isStarted && node.mayReach(index);
     }
 
+    /** Whether the log may have entries, also while Raft is restarted. */
+    boolean mayHaveEntries() {
+        return mayReach(1) || hadEntries;
+    }
+
     /** Whether the replica has begun to end: JRaft takes nothing any more, and at its very end fails to say so. */
     boolean isClosed() {
         return isClosed;
@@ -279,6 +286,7 @@ final class RaftMember implements Supplier<Node> {
                 return false;
             }
             if (isStarted) {
+                hadEntries = lastEntry().getIndex() > 0;
                 isStarted = false;
                 shutDown();
                 applier.resume();

@@ -4,10 +4,12 @@ package io.meridian.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
+import io.meridian.proto.Epoch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All voters come back empty, and reach a learner; in {@link LostDiskTest} they begin without having reached it. */
@@ -58,20 +60,10 @@ final class AllDisksLostTest {
         }
     }
 
-    /** A learner that starts while there is no leader applies nothing. */
     @Test
     void aCopyThatIsOnlyInTheLogCounts() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
-            for (String voter : VOTERS) {
-                cluster.start(voter);
-            }
-            long index = new TestClient().run(cluster, "SET k v").index();
-            cluster.start("far");
-            Eventually.eventually(
-                    "it is on the learner's disk", () -> cluster.replica("far").isOnDisk(index));
-            cluster.stop("far");
-            VOTERS.forEach(cluster::stop);
-            cluster.start("far");
+            leaveCopyInLog(cluster);
 
             startEmpty(cluster);
 
@@ -90,7 +82,9 @@ final class AllDisksLostTest {
                 startEmpty(cluster);
 
                 Replica a = cluster.replica("a");
-                Eventually.eventually("the voters have met", () -> a.standing().hasMetAll());
+                Eventually.eventually(
+                        "the voters have met, and the learner has answered",
+                        () -> a.status().hindrance().orElse("").contains("have opened"));
 
                 // Nothing happens that could be waited for: they would begin within a second.
                 Thread.sleep(2_000);
@@ -100,6 +94,36 @@ final class AllDisksLostTest {
                         .endsWith(": far");
             }
         }
+    }
+
+    @Test
+    @Timeout(120)
+    void aCopyThatIsOnlyInTheLogCountsWhileRaftRestarts() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, VOTERS, List.of("far"))) {
+            leaveCopyInLog(cluster);
+            Members far = cluster.replica("far").members();
+
+            cluster.want(VOTERS, Epoch.newBuilder().setNumber(1).setSource("a").build());
+
+            // Without a pause: the restart takes only milliseconds.
+            while (!far.hasParted() && !Thread.currentThread().isInterrupted()) {
+                assertThat(far.hasEntries()).isTrue();
+            }
+        }
+    }
+
+    /** A learner that starts while there is no leader applies nothing. */
+    private static void leaveCopyInLog(StoreCluster cluster) throws Exception {
+        for (String voter : VOTERS) {
+            cluster.start(voter);
+        }
+        long index = new TestClient().run(cluster, "SET k v").index();
+        cluster.start("far");
+        Eventually.eventually(
+                "it is on the learner's disk", () -> cluster.replica("far").isOnDisk(index));
+        cluster.stop("far");
+        VOTERS.forEach(cluster::stop);
+        cluster.start("far");
     }
 
     private static void startEmpty(StoreCluster cluster) throws Exception {
