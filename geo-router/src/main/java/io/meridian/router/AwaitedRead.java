@@ -138,7 +138,7 @@ final class AwaitedRead {
     private void arrived() {
         if (reads.canReadHere(route, wanted.level())) {
             readHere();
-        } else if (route.replica().isServing()) {
+        } else if (route.servesHere()) {
             waitHere();
         }
     }
@@ -299,8 +299,8 @@ final class AwaitedRead {
             // covers every floor that is true, and waits for none that a client has invented.
             Here here = new Here();
             var _ = leader.begin(here);
-            if (route.replica().epoch() < route.epoch()) {
-                // It leads voters that the group has left behind, until its disk has noted the new epoch.
+            if (route.isLeftBehind()) {
+                // This replica still leads the voters from before the fail-over, so it must not answer.
                 here.failed("the replica here is from before a fail-over");
             } else {
                 localRead().newest(lane::run, lane::run, here);

@@ -66,11 +66,11 @@ public final class Errands {
 
     /** Whether this node's replica comes to serve with an entry before a request would time out. */
     public boolean awaitAppliedHere(Layout.Fence entry) throws InterruptedException {
-        Replica replica =
-                router.findRoute(entry.group()).map(GroupRoute::replica).orElse(null);
-        if (replica == null) {
+        GroupRoute route = router.findRoute(entry.group()).orElse(null);
+        if (route == null) {
             return false;
         }
+        Replica replica = route.replica();
         CountDownLatch told = new CountDownLatch(1);
         Runnable forget = replica.whenApplied(entry.index(), router.requestTimeoutMillis(), _ -> told.countDown());
         try {
@@ -78,7 +78,7 @@ public final class Errands {
         } finally {
             forget.run();
         }
-        return replica.isServing() && replica.appliedIndex() >= entry.index();
+        return route.servesHere() && replica.appliedIndex() >= entry.index();
     }
 
     /**

@@ -71,6 +71,16 @@ final class GroupRoute {
         return group.lineage().getEpoch().getNumber();
     }
 
+    /** Whether this node's replica is from before a fail-over: its indexes may then be those of lost entries. */
+    boolean isLeftBehind() {
+        return replica.epoch() < epoch();
+    }
+
+    /** Whether this node's replica serves, with the history that counts. */
+    boolean servesHere() {
+        return replica.isServing() && !isLeftBehind();
+    }
+
     int ordinal() {
         return ordinal;
     }

@@ -350,7 +350,7 @@ final class Reads {
     /** Whether this node's replica may answer such a read once it is fresh enough for it. */
     boolean canWaitHere(GroupRoute from, Consistency at) {
         return !at.isLinearizable()
-                && from.replica().isServing()
+                && (at.isEventual() ? from.replica().isServing() : from.servesHere())
                 && session.routing().homes().isKnownHere(from);
     }
 

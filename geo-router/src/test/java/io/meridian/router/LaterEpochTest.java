@@ -50,4 +50,33 @@ class LaterEpochTest extends BesideHome {
         time.pass(TIMEOUT_MILLIS / 2);
         assertThat(replies).containsExactly("1");
     }
+
+    @Test
+    void aSessionIsNotShownTheOldHistoryForAnIndexOfTheNewOne() {
+        apply(5); // the old voters went on behind the cut
+        replica.follow("home");
+        session.promises().level(Consistency.LINEARIZABLE);
+        send("GET k");
+        time.settle();
+        home.getFirst().answer("new", 3);
+        time.settle();
+
+        session.promises().level(Consistency.SESSION);
+        send("GET k");
+        time.pass(PATIENCE_MILLIS);
+
+        assertThat(replies).containsExactly("new");
+        assertThat(home).hasSize(2);
+    }
+
+    @Test
+    void asTheOldLeaderItAnswersNoBoundedRead() {
+        apply(1);
+        session.promises().level(Consistency.bounded(1_000));
+
+        send("GET k");
+        time.pass(PATIENCE_MILLIS);
+
+        assertThat(replies).isEmpty();
+    }
 }

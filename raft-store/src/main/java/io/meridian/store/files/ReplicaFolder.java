@@ -62,12 +62,15 @@ public final class ReplicaFolder {
     private volatile Map<String, String> identity;
     private final Map<String, String> peers;
     private boolean isLearner;
+    // As the identity has it; each read of a client asks.
+    private volatile long epoch;
 
     private ReplicaFolder(Path directory, IdentityFile file, Map<String, String> identity, String voters)
             throws StoreException {
         this.directory = directory;
         this.file = file;
         this.identity = identity;
+        this.epoch = Long.parseLong(identity.getOrDefault(EPOCH, "0"));
         this.voters = voters;
         this.peersFile = new IdentityFile(directory, "peers");
         this.floorFile = new IdentityFile(directory, "floor");
@@ -226,11 +229,12 @@ public final class ReplicaFolder {
      */
     public synchronized void enterEpoch(long number, long foundingTerm) throws IOException {
         write(Map.of(EPOCH, Long.toString(number), FOUNDING_TERM, Long.toString(foundingTerm)));
+        epoch = number;
     }
 
     /** The number of the group's epoch that log and seat belong to. */
     public long epoch() {
-        return Long.parseLong(identity.getOrDefault(EPOCH, "0"));
+        return epoch;
     }
 
     /** See {@link #enterEpoch}. */
