@@ -42,6 +42,7 @@ final class Outbox {
     private final long origin;
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
     private final LateReads lateReads = new LateReads();
+    private final EarlyReads earlyReads = new EarlyReads();
     private final OutboxRoom room = new OutboxRoom();
     private final OutboxRoom readRoom = new OutboxRoom();
     private @Nullable Flight open;
@@ -220,6 +221,7 @@ final class Outbox {
         }
         open = null;
         flights.add(flight);
+        earlyReads.sealed(flight.bundle);
         if (!ticking) {
             ticking = true;
             lane.schedule(this::tick, TICK_MILLIS);
@@ -348,6 +350,7 @@ final class Outbox {
         flight.ticket++;
         flight.underWay = false;
         flight.isAnswered = true;
+        earlyReads.answered(flight.bundle, incarnation, index);
         if (flights.peekFirst() != flight) {
             // Noted also while the answer waits to be shown: reads before it may run anew meanwhile.
             lateReads.mayBeApplied(flight.bundle, flight.senders);
@@ -370,13 +373,14 @@ final class Outbox {
 
     private void applied(Flight flight, Reply[] replies, long incarnation, long index) {
         isDiskFull &= flight.bundle.addsNothing();
+        boolean isEarly = earlyReads.isEarly(flight.bundle, incarnation, index);
         remove(flight);
         for (int i = flight.withdrawn.nextClearBit(0); i < replies.length; i = flight.withdrawn.nextClearBit(i + 1)) {
             Sender sender = flight.senders.get(i);
             // A bundle of reads alone is answered from the memory of a node that may have lost the leadership without
             // knowing it.
             boolean isBehind = flight.bundle.writes() == 0 && sender.hasSeenBeyond(route, incarnation, index);
-            Reply reply = isBehind ? RouterErrors.NOT_READ : replies[i];
+            Reply reply = isEarly || isBehind ? RouterErrors.NOT_READ : replies[i];
             if (flight.hasRead(i, reply)) {
                 sender.readBeside(reply, route, flight.sentTo, index, flight.bundle.writes() > 0);
             }
@@ -553,6 +557,7 @@ final class Outbox {
         } else {
             flights.remove(flight);
         }
+        earlyReads.forget(flight.bundle);
         lateReads.answered(
                 flights.isEmpty() ? sequence : flights.getFirst().bundle.sequence() - 1);
         room.giveBack(flight.sinks.size(), flight.heapBytes);
