@@ -48,12 +48,27 @@ public final class InputBudget {
         return bytes.get();
     }
 
-    /** Runs the action once, on any thread, as soon as the budget is not spent. It may be given again before that. */
-    void whenFree(Runnable action) {
-        waiting.add(action);
-        if (!isSpent()) {
-            wake();
+    /** Whether a client that has so many bytes waiting may send more. */
+    boolean hasRoom(long ownBytes) {
+        return ownBytes < bytesOfOneMax && !isSpent();
+    }
+
+    /**
+     * Like {@link #hasRoom}. Where the budget of all is the reason for a no, runs the action once, on any thread, as
+     * soon as that is not spent. The action may be given again before that.
+     */
+    boolean hasRoomElseWait(long ownBytes, Runnable action) {
+        if (hasRoom(ownBytes)) {
+            return true;
         }
+        if (ownBytes < bytesOfOneMax) {
+            waiting.add(action);
+            // Another thread may have given bytes back just now, and found nobody waiting.
+            if (!isSpent()) {
+                wake();
+            }
+        }
+        return false;
     }
 
     /** Does not run the action any more. */

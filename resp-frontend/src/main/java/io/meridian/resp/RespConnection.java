@@ -269,13 +269,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         boolean isWanted =
                 switch (stage) {
                     case OPEN, ENDED, REFUSED, LINGERING -> true;
-                    case PAUSED -> (output().isBlocked() || isWaiting()) && hasRoom();
-                    case CROWDED -> isWaiting() && hasRoom();
+                    case PAUSED -> (output().isBlocked() || isWaiting()) && mayKeepMore();
+                    case CROWDED -> isWaiting() && mayKeepMore();
                     case YIELDING -> false;
                 };
-        if (!isWanted && output().isBlocked() && loop.inputBudget().isSpent()) {
-            loop.inputBudget().whenFree(whenFree);
-        }
         open.channel().config().setAutoRead(isWanted && !isStopped(open));
     }
 
@@ -288,10 +285,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         return open.channel().hasAttr(RespServer.STOPPED);
     }
 
-    /** Whether more input of the client may wait. */
-    private boolean hasRoom() {
-        return waiting.bytes() < loop.inputBudget().bytesOfOneMax()
-                && !loop.inputBudget().isSpent();
+    /** Whether more input of the client may wait; if the node's budget forbids it, looks again once that is free. */
+    private boolean mayKeepMore() {
+        return loop.inputBudget().hasRoomElseWait(waiting.bytes(), whenFree);
     }
 
     private void budgetIsFree() {
@@ -303,7 +299,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Whether the client would have to read its replies before more is read from it. */
     boolean isHeldBack() {
-        return stage == InputStage.PAUSED && output().isBlocked() && !hasRoom();
+        return stage == InputStage.PAUSED
+                && output().isBlocked()
+                && !loop.inputBudget().hasRoom(waiting.bytes());
     }
 
     /** Whether the client holds room that others wait for, and it is its turn to do something. */

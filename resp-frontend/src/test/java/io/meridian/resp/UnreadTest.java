@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -193,5 +195,41 @@ class UnreadTest {
         writers[0].take(10 * LARGE);
         assertThat(writers[0].taken.indexOf("-ERR max pipeline size exceeded")).isGreaterThan(LARGE);
         writers[0].finishAndReleaseAll();
+    }
+
+    @Test
+    void whoIsRefusedJustAsTheBudgetComesFreeIsWoken() throws InterruptedException {
+        AtomicInteger unwoken = new AtomicInteger();
+        for (int round = 0; round < 300; round++) {
+            budget.take(INPUT_OF_ALL_MAX);
+            Thread other = Thread.ofPlatform().start(() -> budget.give(INPUT_OF_ALL_MAX));
+            while (!budget.hasRoomElseWait(0, new FutureTask<>(unwoken::decrementAndGet))) {
+                unwoken.incrementAndGet();
+            }
+            other.join();
+
+            assertThat(unwoken).hasValue(0);
+        }
+    }
+
+    /** Else its end is not noticed, and an element is popped for nobody. */
+    @Test
+    void whoWaitsForAnElementIsReadAgainWhenTheBudgetIsFree() {
+        SlowChannel worker = connect();
+        budget.take(INPUT_OF_ALL_MAX);
+        worker.send("BLPOP q 0\r\nPING\r\n");
+        try (RawClient other = resp.connect()) {
+            for (int i = 0; i < 20; i++) {
+                other.lines("SET a 1").readLine();
+                worker.runPendingTasks();
+            }
+        }
+        assertThat(worker.config().isAutoRead()).isFalse();
+
+        budget.give(INPUT_OF_ALL_MAX);
+        worker.runPendingTasks();
+
+        assertThat(worker.config().isAutoRead()).isTrue();
+        worker.finishAndReleaseAll();
     }
 }
