@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -55,35 +57,49 @@ final class ReadIndexes {
         this.deadlineNanos = deadlineMillis * 1_000_000;
     }
 
+    /** Adds a read to the next round, which begins at once unless one is running. */
     void add(Read read) {
-        Round next;
+        add(read, Runnable::run);
+    }
+
+    /**
+     * Adds a read to the next round.
+     *
+     * @param starter begins that round, unless one is running. An event loop does so after its turn: then all reads of
+     *     the turn share the round, instead of the first having one for itself
+     */
+    void add(Read read, Executor starter) {
+        boolean isTaken;
+        boolean isIdle;
         lock.lock();
         try {
-            if (waiting.size() >= WAITING_MAX) {
-                next = null;
-            } else {
-                waiting.add(read);
-                if (running != null) {
-                    return;
-                }
-                next = begin();
-            }
+            isTaken = waiting.size() < WAITING_MAX && waiting.add(read);
+            isIdle = running == null;
         } finally {
             lock.unlock();
         }
-        if (next == null) {
+        if (!isTaken) {
             read.failed("busy");
-        } else {
-            next.ask();
+        } else if (isIdle) {
+            // Each read asks its own starter, so that none waits for another loop that is busy.
+            try {
+                starter.execute(() -> start(false));
+            } catch (RejectedExecutionException _) {
+                start(false);
+            }
         }
     }
 
     /** Begins a round for nobody, to learn whether this replica still leads; does nothing while one is running. */
     void confirm() {
+        start(true);
+    }
+
+    private void start(boolean evenForNobody) {
         Round next;
         lock.lock();
         try {
-            if (running != null) {
+            if (running != null || (waiting.isEmpty() && !evenForNobody)) {
                 return;
             }
             next = begin();

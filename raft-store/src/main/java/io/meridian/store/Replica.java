@@ -380,7 +380,8 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
         counters.linearizableReads.increment();
         long deadline = System.nanoTime() + tuning.readDeadlineMillis() * 1_000_000;
-        readIndexes.add(new LinearizableRead(newest, database, number, query, reader, completion, deadline));
+        var read = new LinearizableRead(newest, database, number, query, reader, completion, deadline);
+        readIndexes.add(read, query.isShort() ? reader : Runnable::run); // the threads of long ones may be busy
     }
 
     @Override

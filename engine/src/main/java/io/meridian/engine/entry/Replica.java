@@ -189,7 +189,8 @@ public interface Replica {
     /**
      * Runs a query on the newest committed state, on voters of the home region only.
      *
-     * @param reader runs the query, and then the completion; a failure may come on any thread
+     * @param reader runs the query, and then the completion; a failure may come on any thread. That of a
+     *     {@linkplain Query#isShort short} query may be given one task before, which asks the voters
      */
     void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion);
 
