@@ -69,13 +69,13 @@ final class AppliedState {
     private final StampedLock lock = new StampedLock();
     private final AtomicInteger waitingReaders = new AtomicInteger();
     private final AtomicInteger waitingWriters = new AtomicInteger();
+    private final CalendarChanges calendar = new CalendarChanges();
 
     // Replaced under the exclusive lock by a snapshot's.
     private GroupState state;
     private volatile long appliedIndex;
     private volatile long visibleIndex;
     private volatile long incarnation;
-    private volatile long aheadMillis;
     private volatile long memoryBytes;
     private volatile RemovalCounts removalCounts = RemovalCounts.NONE;
     private volatile Map<Integer, Residence> residences = Map.of();
@@ -111,7 +111,12 @@ final class AppliedState {
 
     /** How far the group's time is ahead of the calendar, by the last entry that said so. */
     long aheadMillis() {
-        return aheadMillis;
+        return calendar.aheadMillis();
+    }
+
+    /** The same as of an applied index. */
+    long aheadMillisAt(long index) {
+        return calendar.aheadMillisAt(index);
     }
 
     long memoryBytes() {
@@ -373,9 +378,9 @@ final class AppliedState {
 
     /** Publishes the index and figures of the state to other threads; under the exclusive lock. */
     private void showApplied(long index) {
+        calendar.note(index, state.aheadMillis());
         appliedIndex = index;
         incarnation = state.incarnation();
-        aheadMillis = state.aheadMillis();
         memoryBytes = state.memoryBytes();
         removalCounts = state.removalCounts();
         groupLevel = state.level();

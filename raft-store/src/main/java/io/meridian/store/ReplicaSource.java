@@ -77,8 +77,8 @@ public final class ReplicaSource implements Source {
     }
 
     @Override
-    public long aheadMillis() {
-        return state.aheadMillis();
+    public long aheadMillisAt(long index) {
+        return state.aheadMillisAt(index);
     }
 
     @Override

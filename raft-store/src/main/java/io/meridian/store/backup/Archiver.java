@@ -121,7 +121,7 @@ final class Archiver {
                     source.epoch(),
                     at.archived,
                     at.read,
-                    at.pack.lastMillis(source.aheadMillis()));
+                    at.pack.lastMillis(source.aheadMillisAt(at.read.index())));
             files.put(piece.name(), at.pack.bytes());
             at.archived = at.read;
             at.pack = new EntryPack();

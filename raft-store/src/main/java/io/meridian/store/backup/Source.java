@@ -24,8 +24,8 @@ public interface Source {
     /** The date and time that the group goes by. */
     long calendarMillis();
 
-    /** How far the moments of entries are ahead of the calendar. */
-    long aheadMillis();
+    /** How far the moment of an applied entry is ahead of the calendar. */
+    long aheadMillisAt(long index);
 
     /** How old what is applied may be; {@link Long#MAX_VALUE} for not known. */
     long stalenessMillis();

@@ -32,6 +32,7 @@ final class History implements Source {
     private final List<LogRecord> log = new ArrayList<>();
     private final List<String> digests = new ArrayList<>();
     private final List<Long> times = new ArrayList<>();
+    private final List<Long> aheads = new ArrayList<>();
     private final Random chance;
     private long term = 10;
     private long epoch;
@@ -118,6 +119,7 @@ final class History implements Source {
         }
         log.add(record);
         digests.add(state.digest().toString());
+        aheads.add(state.aheadMillis());
         times.add(calendarMillis());
     }
 
@@ -178,12 +180,12 @@ final class History implements Source {
 
     @Override
     public long calendarMillis() {
-        return nowMillis - aheadMillis();
+        return nowMillis - state.aheadMillis();
     }
 
     @Override
-    public long aheadMillis() {
-        return state.aheadMillis();
+    public long aheadMillisAt(long index) {
+        return aheads.get((int) index - 1);
     }
 
     @Override
