@@ -489,10 +489,10 @@ final class AppliedState {
      * written.
      *
      * @param index gives the applied index; asked between two entries, for the state that the digest is of
-     * @throws IllegalStateException with the reason, when the replica has stopped inside an entry: what it holds is of
-     *     no index
+     * @param deadlineNanos until when, by {@link System#nanoTime}, it waits to begin
+     * @throws IllegalStateException with the reason: the wait is over, or the replica has stopped inside an entry
      */
-    Replica.Digest digest(LongSupplier index) {
+    Replica.Digest digest(LongSupplier index, long deadlineNanos) {
         SnapshotCursor cursor = null;
         long at = 0;
         while (cursor == null) {
@@ -502,7 +502,9 @@ final class AppliedState {
                     cursor = state.beginSnapshot();
                     at = index.getAsLong();
                 } else if (failure != null && (isLoading || state.isInsideEntry())) {
-                    throw new IllegalStateException(failure);
+                    throw new IllegalStateException("the replica has stopped: " + failure);
+                } else if (System.nanoTime() - deadlineNanos > 0) {
+                    throw new IllegalStateException("the replica is busy with a snapshot, an export or another digest");
                 }
             } finally {
                 lock.unlockWrite(stamp);

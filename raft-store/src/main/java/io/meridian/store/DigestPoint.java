@@ -2,9 +2,12 @@
 package io.meridian.store;
 
 import io.meridian.engine.apply.SnapshotCursor;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +20,12 @@ final class DigestPoint {
     /** How long after it was asked a replica may come to the entry. */
     private static final long PATIENCE_NANOS = 10_000_000_000L;
 
+    private static final long PAUSE_NANOS = 5_000_000;
+
     private final AppliedState state;
     private final AtomicReference<@Nullable Wanted> wanted = new AtomicReference<>();
     private final AtomicInteger adding = new AtomicInteger();
+    private volatile BooleanSupplier isSnapshotFirst = () -> false;
 
     private record Wanted(long momentMillis, long askedNanos, CompletableFuture<Replica.Digest> digest) {}
 
@@ -52,11 +58,20 @@ final class DigestPoint {
         return mine.digest();
     }
 
+    /** Has {@link #now} wait while this holds: else one digest after the other would keep all snapshots back. */
+    void giveWayWhile(BooleanSupplier isSnapshotWanted) {
+        isSnapshotFirst = isSnapshotWanted;
+    }
+
     /** Adds up the digest of the state as it is now, on the caller's thread: see {@link AppliedState#digest}. */
-    Replica.Digest now(LongSupplier index) {
+    Replica.Digest now(LongSupplier index, Duration patience) {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        while (isSnapshotFirst.getAsBoolean() && state.failure() == null && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
         adding.incrementAndGet();
         try {
-            return state.digest(index);
+            return state.digest(index, deadlineNanos);
         } finally {
             adding.decrementAndGet();
         }

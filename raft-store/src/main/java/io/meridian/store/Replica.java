@@ -438,13 +438,13 @@ public final class Replica implements io.meridian.engine.entry.Replica {
     /**
      * Adds up the digest while entries go on being applied; blocks for a time in proportion to the keys.
      *
-     * @throws IllegalStateException with the reason, when the replica has stopped inside an entry: its state then
-     *     belongs to no index
+     * @throws IllegalStateException with the reason, when the replica has stopped inside an entry, or is busy with a
+     *     snapshot or an export for ten seconds
      */
     public Digest digest() {
         // Raft's own entries count too, as in a snapshot's index: else a replica that came from one would tell another
         // index.
-        return digestPoint().now(this::appliedIndex);
+        return digestPoint().now(this::appliedIndex, Duration.ofSeconds(10));
     }
 
     /** This replica, for making backups of it. */

@@ -13,10 +13,12 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * A replica as backups see it. Its log is read as for a replica that is behind, and its snapshot as a file: so a target
@@ -30,6 +32,8 @@ public final class ReplicaSource implements Source {
 
     /** A snapshot that was due may have begun just before the one that is asked for. */
     private static final int SNAPSHOT_TRIES = 5;
+    /** Long enough for another snapshot of a large state, which may come in between. */
+    private static final Duration DIGEST_PATIENCE = Duration.ofMinutes(30);
 
     private final Replica replica;
     private final AppliedState state;
@@ -156,11 +160,12 @@ public final class ReplicaSource implements Source {
 
     private Saved withDigest(InputStream snapshot, long bytes, long snapshotIndex) throws IOException {
         AtomicLong millis = new AtomicLong();
-        Replica.Digest digest = replica.digestPoint().now(() -> {
+        LongSupplier index = () -> {
             millis.set(calendarMillis());
             // The snapshot may end with an entry of Raft's own, which the replica has not counted yet.
             return Math.max(snapshotIndex, appliedIndex());
-        });
+        };
+        Replica.Digest digest = replica.digestPoint().now(index, DIGEST_PATIENCE);
         long term = termAt(digest.index());
         if (term == 0) {
             throw new IOException("the log was cut while the digest was added up");

@@ -48,6 +48,7 @@ final class SnapshotSchedule {
     // Bytes of memory that the state took when the last failed snapshot was begun.
     private volatile long failedBytes;
     private volatile boolean lacksRoom;
+    private volatile boolean waitsForDigest;
     // Bytes of log that the newest snapshot has as well: Raft keeps them until the next one, unless the disk needs the
     // room. Not known after a start.
     private volatile long keptBytes = Long.MAX_VALUE;
@@ -74,6 +75,7 @@ final class SnapshotSchedule {
         this.files = files;
         this.others = others;
         this.raft = raft;
+        applier.digestPoint().giveWayWhile(() -> waitsForDigest || isSaving.get());
     }
 
     /**
@@ -111,9 +113,13 @@ final class SnapshotSchedule {
         }
         // A walk that is over must not keep the state that it was of.
         walk.compareAndSet(walking, null);
-        if (mayBegin() && (hasShrunk || (isDue() && !(isLogNeeded && mayKeepMore())))) {
+        boolean isWanted = mayBegin() && (hasShrunk || (isDue() && !(isLogNeeded && mayKeepMore())));
+        // The state is walked by one at a time, and a digest must be of its very index.
+        boolean isDigested = applier.digestPoint().isWanted();
+        if (isWanted && !isDigested) {
             begin(_ -> {});
         }
+        waitsForDigest = isWanted && isDigested;
     }
 
     /** See {@link Replica#walk}. */
@@ -131,12 +137,10 @@ final class SnapshotSchedule {
         // second, or no pause where the disk is short of space.
         boolean mayFailAgain = hasFailed && state.memoryBytes() >= failedBytes / 2;
         long pauseMillis = mayFailAgain ? 30_000 : disk.isShort() && !lacksRoom ? 0 : 1_000;
-        // The state is walked by one at a time, and a digest must be of its very index.
-        boolean isWalked = isSaving.get() || applier.digestPoint().isWanted();
         return state.failure() == null
                 && !state.isLoading()
                 && !applier.isRepeating()
-                && !isWalked
+                && !isSaving.get()
                 && sinceMillis() > pauseMillis;
     }
 

@@ -159,7 +159,8 @@ final class AppliedStateTest {
         CompletableFuture<Void> asking = CompletableFuture.runAsync(
                 () -> {
                     while (!isOver.get()) {
-                        meanwhile.add(state.digest(state::appliedIndex));
+                        meanwhile.add(
+                                state.digest(state::appliedIndex, System.nanoTime() + TimeUnit.MINUTES.toNanos(1)));
                     }
                 },
                 this::start);
@@ -172,7 +173,7 @@ final class AppliedStateTest {
             entries.begin(index, index);
             entries.add(bundle);
             state.apply(index, entries.finish(), List.of());
-            between.add(state.digest(state::appliedIndex));
+            between.add(state.digest(state::appliedIndex, System.nanoTime() + TimeUnit.MINUTES.toNanos(1)));
         }
         isOver.set(true);
         asking.get(10, TimeUnit.SECONDS);

@@ -89,11 +89,11 @@ final class GroupsReport {
                     Reply.Bulk.of(replica.group()),
                     new Reply.Int(digest.index()),
                     Reply.Bulk.of(digest.value().toString())));
-        } catch (IllegalStateException stopped) {
+        } catch (IllegalStateException notTaken) {
             return new Reply.Array(List.of(
                     Reply.Bulk.of(replica.group()),
                     new Reply.Int(replica.appliedIndex()),
-                    new Reply.Failure("ERR no digest, the replica has stopped: " + stopped.getMessage())));
+                    new Reply.Failure("ERR no digest, " + notTaken.getMessage())));
         }
     }
 }

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static io.meridian.store.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.apply.SnapshotCursor;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who waits for whom: snapshots, digests, and replicas that need the log. */
+final class SnapshotScheduleTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void aDigestIsAnsweredWhileASnapshotWaitsForADiskThatHangs() throws Exception {
+        AppliedState state = new AloneApplier(directory).state;
+        SnapshotCursor hanging = state.beginSnapshot();
+        try {
+            assertThatThrownBy(() -> state.digest(() -> 0, System.nanoTime()))
+                    .hasMessageContaining("busy with a snapshot");
+        } finally {
+            state.close(hanging);
+        }
+    }
+
+    @Test
+    void oneDigestAfterTheOtherKeepsNoSnapshotBack() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));
+            cluster.startAll();
+            fill(cluster, 30);
+            Replica replica = cluster.leader();
+            SnapshotTest.awaitSnapshot(replica);
+            AtomicBoolean isOver = new AtomicBoolean();
+            Thread asking = Thread.ofPlatform().start(() -> {
+                while (!isOver.get()) {
+                    replica.digest();
+                }
+            });
+            try {
+                for (int i = 0; i < 3; i++) {
+                    long saved = replica.counters().snapshotsSaved();
+                    fill(cluster, 30);
+                    eventually("a snapshot is saved", () -> replica.counters().snapshotsSaved() > saved);
+                }
+            } finally {
+                isOver.set(true);
+                asking.join();
+            }
+        }
+    }
+
+    @Test
+    void aLeaderSavesNoSnapshotWhileAnotherReplicaNeedsTheLog() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
+            cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));
+            cluster.startAll();
+            cluster.replica("far").raft().shutdown();
+            fill(cluster, 8);
+            Replica replica = cluster.leader();
+            SnapshotTest.awaitSnapshot(replica);
+            long saved = replica.counters().snapshotsSaved();
+
+            fill(cluster, 4);
+            // Nothing happens that could be waited for: one that is due begins within a second or two.
+            Thread.sleep(2_500);
+            assertThat(replica.counters().snapshotsSaved()).isEqualTo(saved);
+
+            fill(cluster, 30);
+            eventually("but not for ever", () -> replica.counters().snapshotsSaved() > saved);
+        }
+    }
+
+    private static void fill(StoreCluster cluster, int mebibytes) {
+        TestClient client = new TestClient();
+        for (int i = 0; i < mebibytes; i++) {
+            client.run(cluster, "SET k" + i + " " + "x".repeat(1 << 20));
+        }
+    }
+}
