@@ -16,12 +16,12 @@ import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.NodeCalendar;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.files.FileTrouble;
 import io.meridian.store.files.StoreException;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,15 +134,9 @@ public final class CatalogKeeper implements AutoCloseable {
         return store.memoryRules().bytesMax();
     }
 
-    /**
-     * The date and time by the calendar of the group that this node has heard of last, which most of its clocks have
-     * agreed on. By this node's own clock only where it has heard of none.
-     */
+    /** See {@link NodeCalendar}. */
     long calendarMicros() {
-        return store.replicas().stream()
-                .min(Comparator.comparingLong(Replica::stalenessMillis))
-                .map(Replica::calendarMicros)
-                .orElseGet(() -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+        return NodeCalendar.micros(store);
     }
 
     boolean isFixed() {

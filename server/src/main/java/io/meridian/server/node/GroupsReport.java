@@ -3,6 +3,7 @@ package io.meridian.server.node;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
+import io.meridian.store.NodeCalendar;
 import io.meridian.store.Replica;
 import io.meridian.store.ReplicaStatus;
 import io.meridian.store.Store;
@@ -46,11 +47,7 @@ final class GroupsReport {
      * node's.
      */
     long calendarMicros() {
-        return replicas().stream()
-                .filter(Replica::isServing)
-                .findFirst()
-                .map(Replica::calendarMicros)
-                .orElseGet(() -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+        return NodeCalendar.micros(store);
     }
 
     /** The status of each replica: a line each in INFO's section Meridian. */
