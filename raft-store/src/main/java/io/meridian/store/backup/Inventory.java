@@ -148,6 +148,14 @@ public final class Inventory {
         return new Reach(backup, end, untilMillis, isLeftBehind || !newer.isEmpty(), !isLeftBehind && !newer.isEmpty());
     }
 
+    /** Whether the target has nothing later of the same incarnation, as when the group was removed then. */
+    boolean endsIncarnation(Reach reach) {
+        long incarnation = reach.backup().incarnation();
+        Archive archive = archive(incarnation);
+        return !archive.hasNewerThan(reach.end())
+                && backups(incarnation).stream().noneMatch(other -> archive.isNewer(other.position(), reach.end()));
+    }
+
     /** Of the backups that will do, the last one of the newest history. */
     Optional<Reach> best(Predicate<Reach> willDo) {
         return reaches().stream()

@@ -38,7 +38,7 @@ public final class Recovery {
      * @param millis the moment of its last entry, by the calendar
      * @param digest as the group's replicas had it at this index
      * @param databases by id; also those that only a later backup names, for the archive may have their keys
-     * @param isBeforeGap whether the wanted time lies in a gap, and this is the last state before that
+     * @param isGoalInGap whether the wanted time lies in a gap, and this is the last state before that
      * @param damage where the newest was asked for: what is wrong with a newer backup, which was done without
      */
     public record Recovered(
@@ -48,7 +48,7 @@ public final class Recovery {
             long millis,
             String digest,
             Map<Integer, String> databases,
-            boolean isBeforeGap,
+            boolean isGoalInGap,
             Optional<String> damage) {}
 
     private Recovery(GroupFiles files, Backup backup, Headway headway, GroupState state) {
@@ -61,8 +61,8 @@ public final class Recovery {
     /**
      * Throws {@link UnusableException} where the goal is not in the target, or a file on the way is damaged.
      *
-     * @param isUnused whether the group had no database in its last state before a gap; that state then also stands for
-     *     times in the gap
+     * @param isUnused whether the group had no database in the last state of an incarnation; that state then also
+     *     stands for times before the next one
      */
     public static Recovered recover(
             GroupFiles files, Goal goal, CommandTable commands, Headway headway, Predicate<GroupState> isUnused)
@@ -123,7 +123,8 @@ public final class Recovery {
         long millis = state.epochMillis() - state.aheadMillis();
         long knownMillis = Math.max(millis, backup.millis());
         boolean isInGap = goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis;
-        if (isInGap && !isUnused.test(state)) {
+        // A group that ran on may have been given keys, by one whose own archive ends before that.
+        if (isInGap && !(found.endsIncarnation(reach) && isUnused.test(state))) {
             throw new UnusableException("the archive in " + files + " does not tell what was at "
                     + goal.time().get() + ": the last moment before its gap is " + Instant.ofEpochMilli(knownMillis)
                     + (reach.mayCatchUp() ? ". If the group still runs, the rest may just not be archived yet" : ""));

@@ -175,7 +175,7 @@ public final class BackupReader implements AutoCloseable {
         // By the names that they have in the backup. Keys may have moved to one in which no database begins.
         Map<String, GroupId> groups = new TreeMap<>();
         for (GroupId own : ownGroups().toList()) {
-            String name = wish.region().orElse(own.home().name()) + "/" + own.shard();
+            String name = savedRegion(wish) + "/" + own.shard();
             if (wish.group().map(name::equals).orElse(true) && (isFirstOfDatabase(own) || saved.contains(name))) {
                 groups.put(name, own);
             }
@@ -202,7 +202,7 @@ public final class BackupReader implements AutoCloseable {
         }
         others.removeAll(groups.keySet());
         if (wish.isOfAllGroups()) {
-            String prefix = wish.region().orElse(config.region().name()) + "/";
+            String prefix = savedRegion(wish) + "/";
             List<String> unused = others.stream()
                     .filter(group -> group.startsWith(prefix) && saved.contains(group))
                     .toList();
@@ -271,10 +271,7 @@ public final class BackupReader implements AutoCloseable {
         if (unused.isEmpty()) {
             return Optional.empty();
         }
-        Outcome checked = each(unused, wish, "", group -> {
-            GroupId own = new GroupId(config.region(), GroupId.parse(group).shard());
-            return Row.of(fit.recovered(group, own));
-        });
+        Outcome checked = each(unused, wish, "", group -> Row.of(fit.recovered(group, newNameOf(group, wish))));
         return checked.state() == Outcome.State.DONE
                 ? Optional.empty()
                 : Optional.of(new Outcome(
@@ -313,11 +310,14 @@ public final class BackupReader implements AutoCloseable {
                 state -> wish.isOfAllGroups() && isUnused(state, newNameOf(group, wish)));
     }
 
+    /** What the node's region is called in the backup. */
+    private String savedRegion(Wish wish) {
+        return wish.region().orElse(config.region().name());
+    }
+
     private GroupId newNameOf(String group, Wish wish) {
         GroupId saved = GroupId.parse(group);
-        return wish.region().equals(Optional.of(saved.home().name()))
-                ? new GroupId(config.region(), saved.shard())
-                : saved;
+        return saved.home().name().equals(savedRegion(wish)) ? new GroupId(config.region(), saved.shard()) : saved;
     }
 
     /** Whether a group has no keys, and no database is at home in it or on its way there. */

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,14 +32,14 @@ final class MovedDatabases {
      * What is kept of a recovered group.
      *
      * @param millis the last moment that its backup is known to show
-     * @param isBeforeGap whether the group went on after that, unseen, until the moment that is wanted
+     * @param isGoalInGap whether the group went on after that, unseen, until the moment that is wanted
      */
-    record Seen(Map<Integer, Residence> residences, long millis, boolean isBeforeGap) {
+    record Seen(Map<Integer, Residence> residences, long millis, boolean isGoalInGap) {
         static Seen of(Recovery.Recovered recovered) {
             return new Seen(
                     recovered.state().residences(),
                     Math.max(recovered.millis(), recovered.backup().millis()),
-                    recovered.isBeforeGap());
+                    recovered.isGoalInGap());
         }
     }
 
@@ -85,17 +84,22 @@ final class MovedDatabases {
         return holding;
     }
 
-    /** Refuses to take a move back where the new group may have opened, and taken writes, in a gap of its archive. */
+    /** Refuses to take a move back where the new group may have opened and taken writes that its archive lacks. */
     private void requireNoSwitchIntoGap(Database database, String group) throws IOException {
         Residence residence = of(group).residences().get(database.id());
-        Optional<String> receiver =
-                residence == null ? Optional.empty() : residence.next().receiverSince(residence.layout());
-        if (receiver.isPresent()
-                && saved.contains(receiver.get())
-                && of(receiver.get()).isBeforeGap()) {
-            throw new UnusableException("keys of database '" + database.name() + "' were being switched to group "
-                    + receiver.get() + ", whose archive has a gap then: restore all regions with --time "
-                    + Instant.ofEpochMilli(of(receiver.get()).millis()));
+        String receiver = residence == null
+                ? ""
+                : residence.next().receiverSince(residence.layout()).orElse("");
+        if (residence == null || receiver.isEmpty()) {
+            return;
+        }
+        String switched = "keys of database '" + database.name() + "' were being switched to group " + receiver;
+        if (!saved.contains(receiver) && residence.stage() == Residence.Stage.LEFT) {
+            throw new UnusableException(switched + ", which has no backup by then: restore a --time before the move");
+        }
+        if (saved.contains(receiver) && of(receiver).isGoalInGap()) {
+            throw new UnusableException(switched + ", whose archive has a gap then: restore all regions with --time "
+                    + Instant.ofEpochMilli(of(receiver).millis()));
         }
     }
 

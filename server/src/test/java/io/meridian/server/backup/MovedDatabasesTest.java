@@ -20,11 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MovedDatabasesTest {
     @Test
     void aSwitchIsTakenBackOnlyWhereTheNewGroupIsKnownNotToHaveOpened(@TempDir Path folder) throws Exception {
-        Database database = ConfigLoader.parse("us-1", Configs.alone("us-1", folder), folder, Map.of())
-                .config()
-                .catalog()
-                .databases()
-                .getFirst();
+        Database database = database(folder);
         Layout first = database.firstLayout();
         Residence left =
                 new Residence(first.main(), first, first.moved(Bytes.EMPTY, "eu/1"), Residence.Stage.LEFT, 1, 0);
@@ -34,6 +30,27 @@ final class MovedDatabasesTest {
         assertThatThrownBy(() -> backups(database, left, true).requireWhole(database, left.group()))
                 .hasMessageContaining("group eu/1, whose archive has a gap then")
                 .hasMessageEndingWith("--time 1970-01-01T00:00:01Z");
+    }
+
+    @Test
+    void aSwitchIsNotTakenBackWhereTheNewGroupsFirstBackupIsLater(@TempDir Path folder) throws Exception {
+        Database database = database(folder);
+        Layout first = database.firstLayout();
+        Residence left =
+                new Residence(first.main(), first, first.moved(Bytes.EMPTY, "eu/1"), Residence.Stage.LEFT, 1, 0);
+        // As BackupReader.savedBy leaves it.
+        MovedDatabases backups =
+                new MovedDatabases(Set.of(left.group()), _ -> new Seen(Map.of(database.id(), left), 2_000, false));
+
+        assertThatThrownBy(() -> backups.requireWhole(database, left.group())).hasMessageContaining("eu/1");
+    }
+
+    private static Database database(Path folder) throws Exception {
+        return ConfigLoader.parse("us-1", Configs.alone("us-1", folder), folder, Map.of())
+                .config()
+                .catalog()
+                .databases()
+                .getFirst();
     }
 
     private static MovedDatabases backups(Database database, Residence left, boolean hasReceiverGap) {
