@@ -67,7 +67,7 @@ final class ReplicaSourceTest {
                 new AtomicBoolean());
         GroupFiles files = new GroupFiles(target, "shop", "us/0");
         GroupBackups backups = new GroupBackups(
-                files, new BackupPolicy(Duration.ofDays(1), Duration.ZERO, Duration.ofDays(1)), Map.of());
+                files, new BackupPolicy(Duration.ofDays(1), Duration.ZERO, Duration.ofDays(1)), Map.of(), List::of);
         try (StoreCluster cluster = new StoreCluster(folder.resolve("data"), List.of("a"), List.of())) {
             cluster.startAll();
             new TestClient().run(cluster, "SET k first");

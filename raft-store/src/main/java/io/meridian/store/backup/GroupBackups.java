@@ -31,6 +31,7 @@ public final class GroupBackups {
     private final GroupFiles files;
     private final BackupPolicy policy;
     private final Map<Integer, String> databases;
+    private final Removed removed;
     private final AtomicLong succeededMillis = new AtomicLong();
     private final AtomicLong archivedMillis = new AtomicLong();
     private final AtomicLong gaps = new AtomicLong();
@@ -40,8 +41,14 @@ public final class GroupBackups {
     private volatile boolean hasOtherDatabases;
     private volatile @Nullable Duty duty;
 
+    /** Finds the groups that were removed, and whose old backups this one deletes: they have no leader to do that. */
+    public interface Removed {
+        List<GroupFiles> groups() throws IOException;
+    }
+
     /** Takes the cluster's databases by id, for each backup to name them. */
-    public GroupBackups(GroupFiles files, BackupPolicy policy, Map<Integer, String> databases) {
+    public GroupBackups(GroupFiles files, BackupPolicy policy, Map<Integer, String> databases, Removed removed) {
+        this.removed = removed;
         this.files = files;
         this.policy = policy;
         this.databases = Map.copyOf(databases);
@@ -87,7 +94,7 @@ public final class GroupBackups {
                 files);
         headway.tell("deleting what is kept no longer", 0, 0);
         try {
-            Retention.enforce(files, backup, policy);
+            Retention.enforce(files, backup, policy, removed);
         } catch (IOException failed) {
             LOG.warn("old backups stay in {} until after the next one: {}", files, FileTrouble.text(failed));
         }

@@ -15,18 +15,34 @@ final class Retention {
 
     private Retention() {}
 
-    /** @param newest a backup that has just been made; it stays */
-    static void enforce(GroupFiles files, Backup newest, BackupPolicy policy) throws IOException {
+    /**
+     * @param newest a backup that has just been made; it stays
+     * @param removed are cut to the same time. The last backup of each stays: it tells a restore where the keys went
+     */
+    static void enforce(GroupFiles files, Backup newest, BackupPolicy policy, GroupBackups.Removed removed)
+            throws IOException {
         Inventory found = Inventory.read(files);
         long horizon =
                 trustedMillis(found, newest, policy.interval()) - policy.keep().toMillis();
+        prune(files, found, newest.incarnation(), horizon, newest.millis());
+        for (GroupFiles other : removed.groups()) {
+            Inventory left = Inventory.read(other);
+            Optional<Inventory.Reach> last = left.best(_ -> true);
+            if (last.isPresent()) {
+                prune(other, left, last.get().backup().incarnation(), horizon, newest.millis());
+            }
+        }
+    }
+
+    private static void prune(GroupFiles files, Inventory found, long lastIncarnation, long horizon, long nowMillis)
+            throws IOException {
         for (long incarnation : found.incarnations()) {
-            if (incarnation == newest.incarnation()) {
+            if (incarnation == lastIncarnation) {
                 // The first moment that is kept needs a backup from before it.
                 Optional<Backup> first = found.best(reach -> reach.backup().incarnation() == incarnation
                                 && reach.backup().millis() <= horizon)
                         .map(Inventory.Reach::backup);
-                delete(files, found, incarnation, new Kept(horizon, newest.millis(), first));
+                delete(files, found, incarnation, new Kept(horizon, nowMillis, first));
                 List<EpochNote> notes = found.notes(incarnation);
                 for (EpochNote note : notes) {
                     if (notes.stream().anyMatch(note::isOutdatedBy)) {
@@ -34,14 +50,14 @@ final class Retention {
                     }
                 }
             } else if (found.lastMillis(incarnation) <= horizon) {
-                delete(files, found, incarnation, new Kept(horizon, newest.millis(), Optional.empty()));
+                delete(files, found, incarnation, new Kept(horizon, nowMillis, Optional.empty()));
                 for (EpochNote note : found.notes(incarnation)) {
                     files.delete(note.name());
                 }
             }
         }
         for (Map.Entry<String, Long> leftover : found.leftovers().entrySet()) {
-            if (leftover.getValue() < Math.min(horizon, newest.millis() - UNFINISHED.toMillis())) {
+            if (leftover.getValue() < Math.min(horizon, nowMillis - UNFINISHED.toMillis())) {
                 files.delete(leftover.getKey());
             }
         }

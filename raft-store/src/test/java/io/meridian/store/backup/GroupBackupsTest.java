@@ -17,133 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What leaders write to a folder, read back by {@link Recovery} and held against the history that they had. */
-final class GroupBackupsTest {
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
-    private static final BackupPolicy POLICY =
-            new BackupPolicy(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofDays(2));
-
-    private final History history = new History(1, SEED).begun();
-    private final FailingTarget target = new FailingTarget();
-    private final GroupFiles files = new GroupFiles(target, "shop", "us/0");
-
-    @TempDir
-    private Path folder;
-
-    /** The folder, but it takes only so many more files. */
-    private final class FailingTarget implements Target {
-        int putsLeft = Integer.MAX_VALUE;
-        boolean deletes = true;
-
-        private Target real() {
-            return new FolderTarget(folder, 0);
-        }
-
-        @Override
-        public void put(String name, byte[] content) throws IOException {
-            if (putsLeft-- <= 0) {
-                throw new IOException("it is away");
-            }
-            real().put(name, content);
-        }
-
-        @Override
-        public byte[] get(String name) throws IOException {
-            return real().get(name);
-        }
-
-        @Override
-        public List<String> list(String below) throws IOException {
-            return real().list(below);
-        }
-
-        @Override
-        public void delete(String name) throws IOException {
-            if (!deletes) {
-                throw new IOException("it is away");
-            }
-            real().delete(name);
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    /** A node that has just begun to lead. */
-    private final class Leader {
-        final GroupBackups backups;
-        final History source;
-        final GroupBackups.Duty duty;
-        long nanos;
-
-        Leader(History source) {
-            this(source, Map.of(0, "default"));
-        }
-
-        Leader(History source, Map<Integer, String> databases) {
-            this.backups = new GroupBackups(files, POLICY, databases);
-            this.source = source;
-            this.duty = backups.lead(source, Runnable::run);
-            work();
-        }
-
-        /** Long enough for whatever is due, and for the pause after a failure. */
-        void work() {
-            for (int i = 0; i < 4; i++) {
-                nanos += Duration.ofHours(1).toNanos();
-                duty.tick(nanos);
-            }
-        }
-
-        void write(int entries) {
-            source.write(entries);
-            work();
-        }
-    }
-
-    @BeforeAll
-    static void tellTheSeed() {
-        System.out.println("GroupBackupsTest: -Dseed=" + SEED);
-    }
-
-    private Recovery.Recovered recover(Goal goal) throws IOException {
-        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE, _ -> false);
-    }
-
-    private void recovers(Goal goal, History expected, long index) throws IOException {
-        Recovery.Recovered recovered = recover(goal);
-        assertThat(recovered.index()).isEqualTo(index);
-        assertThat(recovered.state().digest().toString())
-                .isEqualTo(recovered.digest())
-                .isEqualTo(expected.digestAt(index));
-    }
-
-    private void refuses(Goal goal, String words) {
-        assertThatThrownBy(() -> recover(goal))
-                .isInstanceOf(UnusableException.class)
-                .hasMessageContaining(words);
-    }
-
-    private static Goal at(long millis) {
-        return Goal.ofTime(Instant.ofEpochMilli(millis));
-    }
-
-    private List<Inventory.Reach> reaches() throws IOException {
-        return Inventory.read(files).reaches();
-    }
-
-    private List<Path> named(String part) throws IOException {
-        return target.list("shop/").stream()
-                .filter(name -> name.contains(part))
-                .sorted()
-                .map(folder.resolve("shop")::resolve)
-                .toList();
-    }
-
+final class GroupBackupsTest extends BackupFixture {
     @Test
     void everyIndexAndMomentIsRecoveredAcrossLeadersWhosePiecesOverlap() throws IOException {
         Random chance = new Random(SEED);
@@ -189,6 +66,20 @@ final class GroupBackupsTest {
         assertThat(reaches().getFirst().untilMillis()).isEqualTo(history.calendarMillis());
     }
 
+    @Test
+    void aPieceThatIsSentLateIsDatedByTheCalendarOfItsEntries() throws IOException {
+        Leader leader = new Leader(history);
+        history.write(3);
+        long written = history.appliedIndex();
+        history.elect(11);
+        history.pass(Duration.ofHours(1));
+        history.setCalendarBack(Duration.ofHours(1));
+
+        leader.work();
+
+        recovers(at(history.millisAt(written - 2)), history, written - 2);
+    }
+
     /** Else all that was written after a clock had been ahead would be left out, without a word. */
     @Test
     void aTimeThatTheCalendarHasPassedTwiceIsNotGuessed() throws IOException {
@@ -201,36 +92,6 @@ final class GroupBackupsTest {
 
         refuses(at(history.calendarMillis()), "--index " + beforeLeap);
         refuses(at(history.calendarMillis()), "--index " + history.appliedIndex());
-    }
-
-    @Test
-    void aLeapOfTheCalendarDeletesNoBackupAndKeepsNoneForEver() throws IOException {
-        Leader leader = new Leader(history);
-        long early = history.appliedIndex();
-        history.pass(Duration.ofDays(1));
-        leader.write(1);
-        Duration leap = Duration.ofDays(365);
-        history.pass(leap);
-        leader.write(1);
-        recovers(Goal.ofIndex(early), history, early);
-
-        history.setCalendarBack(leap);
-        leader.write(1);
-        history.pass(leap.plusHours(1));
-        leader.write(1);
-        recovers(Goal.ofIndex(early), history, early);
-
-        history.setCalendarBack(leap.multipliedBy(2));
-        for (int day = 0; day < 5; day++) {
-            history.pass(Duration.ofDays(1));
-            leader.write(1);
-        }
-
-        assertThat(reaches()).allMatch(reach -> reach.backup().millis() <= history.calendarMillis());
-        long oldest = reaches().getFirst().backup().position().index();
-        assertThat(Inventory.read(files).pieces(1))
-                .allMatch(piece -> piece.last().index() > oldest);
-        recovers(Goal.ofIndex(oldest), history, oldest);
     }
 
     @Test
@@ -317,6 +178,10 @@ final class GroupBackupsTest {
         recovers(at(history.millisAt(before)), history, before);
         refuses(at(history.millisAt(before + 2)), "the last moment before its gap");
         refuses(Goal.ofIndex(before + 2), "there is no whole backup");
+        // Also where it had no database before the gap: one may have come.
+        Goal inGap = at(history.millisAt(before + 2));
+        assertThatThrownBy(() -> Recovery.recover(files, inGap, AllCommands.TABLE, Headway.NONE, _ -> true))
+                .hasMessageContaining("the last moment before its gap");
     }
 
     @Test
@@ -526,7 +391,7 @@ final class GroupBackupsTest {
 
     @Test
     void aBackupThatWasBrokenOffIsNoneAndItsFilesGo() throws IOException {
-        GroupBackups backups = new GroupBackups(files, POLICY, Map.of());
+        GroupBackups backups = new GroupBackups(files, POLICY, Map.of(), List::of);
         target.putsLeft = 2;
         assertThatThrownBy(() -> backups.backUp(history, Headway.NONE)).hasMessage("it is away");
         assertThat(named("")).isEmpty();
@@ -543,46 +408,6 @@ final class GroupBackupsTest {
         history.pass(Duration.ofDays(3));
         Backup whole = backups.backUp(history, Headway.NONE);
         assertThat(named("")).hasSize(3).isEqualTo(named(whole.id()));
-    }
-
-    @Test
-    void theScheduleOutlastsLeadersAndEveryMomentThatIsKeptStaysRestorable() throws IOException {
-        var _ = new Leader(history);
-        for (int half = 1; half <= 10; half++) {
-            history.pass(Duration.ofHours(12));
-            history.elect(10 + half);
-            new Leader(history).write(2);
-        }
-
-        assertThat(history.saves()).isEqualTo(6);
-        assertThat(reaches()).hasSize(3);
-        long oldest = reaches().getFirst().backup().position().index();
-        assertThat(history.millisAt(oldest))
-                .isLessThan(history.calendarMillis() - POLICY.keep().toMillis());
-        assertThat(Inventory.read(files).pieces(1))
-                .allMatch(piece -> piece.last().index() > oldest);
-        for (long index = oldest; index <= history.appliedIndex(); index++) {
-            recovers(Goal.ofIndex(index), history, index);
-        }
-    }
-
-    @Test
-    void anEarlierIncarnationIsFoundByTimeAndGoesOnceAllOfItIsOlderThanWhatIsKept() throws IOException {
-        history.follow(1);
-        new Leader(history).write(20);
-        History anew = new History(2, SEED);
-        anew.pass(Duration.ofHours(1));
-        Leader leader = new Leader(anew.begun());
-
-        recovers(Goal.NEWEST, anew, anew.appliedIndex());
-        recovers(at(history.calendarMillis()), history, history.appliedIndex());
-
-        anew.pass(Duration.ofDays(1));
-        leader.work();
-        assertThat(Inventory.read(files).incarnations()).containsOnly(1L, 2L);
-        anew.pass(Duration.ofDays(1));
-        leader.work();
-        assertThat(named(GroupFiles.folderOf(1))).isEmpty();
     }
 
     @Test

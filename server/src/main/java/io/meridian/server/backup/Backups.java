@@ -19,10 +19,12 @@ import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.Source;
 import io.meridian.store.backup.Target;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -50,6 +52,7 @@ public final class Backups implements AutoCloseable {
     private final BackupPolicy policy;
     private final Target target;
     private final Store store;
+    private final Supplier<Topology> topology;
     private final Meters meters;
     // Not by name: a group may be dropped with its metrics, and another of that name started, between two looks.
     private final Map<Replica, GroupBackups> groups = new ConcurrentHashMap<>();
@@ -60,11 +63,13 @@ public final class Backups implements AutoCloseable {
             Thread.ofPlatform().daemon().name("backup-watch").unstarted(this::watch);
     private volatile boolean isClosing;
 
-    private Backups(NodeConfig config, BackupSettings settings, Store store, Meters meters) {
+    private Backups(
+            NodeConfig config, BackupSettings settings, Store store, Supplier<Topology> topology, Meters meters) {
         this.config = config;
         this.policy = settings.policy();
         this.target = Targets.open(settings.place());
         this.store = store;
+        this.topology = topology;
         this.meters = meters;
     }
 
@@ -76,7 +81,7 @@ public final class Backups implements AutoCloseable {
             orders.add("backups", Order.Right.READ, _ -> Outcome.refused(Targets.NONE));
             return () -> {};
         }
-        Backups backups = new Backups(config, config.backup().get(), store, meters);
+        Backups backups = new Backups(config, config.backup().get(), store, topology, meters);
         orders.add(
                 "backup",
                 Order.Right.OPERATE,
@@ -109,7 +114,7 @@ public final class Backups implements AutoCloseable {
     private GroupBackups measured(String group) {
         Map<Integer, String> databases =
                 config.catalog().databases().stream().collect(Collectors.toMap(Database::id, Database::name));
-        GroupBackups backups = new GroupBackups(new GroupFiles(target, config.cluster(), group), policy, databases);
+        GroupBackups backups = new GroupBackups(filesOf(group), policy, databases, () -> removedFor(group));
         Map<String, String> labels = Map.of("group", group);
         meters.gauge(
                 METRICS + "succeeded.timestamp.seconds",
@@ -123,6 +128,21 @@ public final class Backups implements AutoCloseable {
                 () -> backups.archivedMillis() / 1_000.0);
         meters.count(METRICS + "gaps", "Gaps that this node has found in the archive.", labels, backups::gaps);
         return backups;
+    }
+
+    private GroupFiles filesOf(String group) {
+        return new GroupFiles(target, config.cluster(), group);
+    }
+
+    /** The catalog's group looks after the removed ones: it is never removed itself. */
+    private List<GroupFiles> removedFor(String group) throws IOException {
+        Topology now = topology.get();
+        if (!now.catalogGroup().id().toString().equals(group)) {
+            return List.of();
+        }
+        Set<String> saved = GroupFiles.groups(target, config.cluster());
+        now.groups().forEach(there -> saved.remove(there.id().toString()));
+        return saved.stream().map(this::filesOf).toList();
     }
 
     /** Gives each replica that has begun to lead its thread. */

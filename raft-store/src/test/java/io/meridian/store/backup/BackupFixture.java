@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.family.AllCommands;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A history, leaders that back it up to a folder, and the checks of what can be recovered from there. */
+abstract class BackupFixture {
+    static final long SEED = Long.getLong("seed", System.nanoTime());
+    static final BackupPolicy POLICY = new BackupPolicy(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofDays(2));
+
+    final History history = new History(1, SEED).begun();
+    final FailingTarget target = new FailingTarget();
+    final GroupFiles files = new GroupFiles(target, "shop", "us/0");
+
+    @TempDir
+    Path folder;
+
+    /** The folder, but it takes only so many more files. */
+    final class FailingTarget implements Target {
+        int putsLeft = Integer.MAX_VALUE;
+        boolean deletes = true;
+
+        private Target real() {
+            return new FolderTarget(folder, 0);
+        }
+
+        @Override
+        public void put(String name, byte[] content) throws IOException {
+            if (putsLeft-- <= 0) {
+                throw new IOException("it is away");
+            }
+            real().put(name, content);
+        }
+
+        @Override
+        public byte[] get(String name) throws IOException {
+            return real().get(name);
+        }
+
+        @Override
+        public List<String> list(String below) throws IOException {
+            return real().list(below);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            if (!deletes) {
+                throw new IOException("it is away");
+            }
+            real().delete(name);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** A node that has just begun to lead. */
+    final class Leader {
+        final GroupBackups backups;
+        final History source;
+        final GroupBackups.Duty duty;
+        long nanos;
+
+        Leader(History source) {
+            this(source, Map.of(0, "default"));
+        }
+
+        Leader(History source, Map<Integer, String> databases) {
+            this.backups = new GroupBackups(files, POLICY, databases, List::of);
+            this.source = source;
+            this.duty = backups.lead(source, Runnable::run);
+            work();
+        }
+
+        /** Long enough for whatever is due, and for the pause after a failure. */
+        void work() {
+            for (int i = 0; i < 4; i++) {
+                nanos += Duration.ofHours(1).toNanos();
+                duty.tick(nanos);
+            }
+        }
+
+        void write(int entries) {
+            source.write(entries);
+            work();
+        }
+    }
+
+    @BeforeAll
+    static void tellTheSeed() {
+        System.out.println("backups: -Dseed=" + SEED);
+    }
+
+    Recovery.Recovered recover(Goal goal) throws IOException {
+        return Recovery.recover(files, goal, AllCommands.TABLE, Headway.NONE, _ -> false);
+    }
+
+    void recovers(Goal goal, History expected, long index) throws IOException {
+        Recovery.Recovered recovered = recover(goal);
+        assertThat(recovered.index()).isEqualTo(index);
+        assertThat(recovered.state().digest().toString())
+                .isEqualTo(recovered.digest())
+                .isEqualTo(expected.digestAt(index));
+    }
+
+    void refuses(Goal goal, String words) {
+        assertThatThrownBy(() -> recover(goal))
+                .isInstanceOf(UnusableException.class)
+                .hasMessageContaining(words);
+    }
+
+    static Goal at(long millis) {
+        return Goal.ofTime(Instant.ofEpochMilli(millis));
+    }
+
+    List<Inventory.Reach> reaches() throws IOException {
+        return Inventory.read(files).reaches();
+    }
+
+    List<Path> named(String part) throws IOException {
+        return target.list("shop/").stream()
+                .filter(name -> name.contains(part))
+                .sorted()
+                .map(folder.resolve("shop")::resolve)
+                .toList();
+    }
+}
