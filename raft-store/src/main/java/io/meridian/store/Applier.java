@@ -304,6 +304,9 @@ final class Applier extends StateMachineAdapter {
         } catch (IOException | CorruptBytesException unusable) {
             fail("the snapshot in " + reader.getPath() + " is unusable: " + unusable.getMessage(), unusable);
             return false;
+        } catch (RuntimeException | Error failed) { // Else the replica would be loading for ever.
+            fail("the snapshot in " + reader.getPath() + " could not be loaded: " + failed, failed);
+            return false;
         }
         state.replace(loaded, meta.getLastIncludedIndex());
         var _ = sinceSnapshot.reset(state.memoryBytes());
