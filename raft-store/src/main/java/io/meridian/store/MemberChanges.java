@@ -93,6 +93,11 @@ final class MemberChanges {
         return voter.get().equals(replica) ? Place.PLACE_HELD : Place.PLACE_LOST;
     }
 
+    /** Whether a replica is being added: Raft names it as a voter already, but the next leader may not. */
+    boolean isJoining(PeerId replica) {
+        return isChanging.get() && replica.equals(joining);
+    }
+
     /** The replica on a node that has lately asked for its place. */
     Optional<PeerId> askingOn(String node) {
         return Optional.ofNullable(asking.get(node))

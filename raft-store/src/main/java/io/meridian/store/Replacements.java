@@ -80,7 +80,9 @@ final class Replacements {
             // Raft counts a voter that lacks few entries, however large they are. The operator may stop another node
             // next, and writes would then wait for this one.
             long committed = raft.committedIndex(); // 0 where Raft does not answer now
-            if (committed == 0 || raft.acknowledgedIndex(voter) < owed.computeIfAbsent(name, _ -> committed)) {
+            if (committed == 0
+                    || changes.isJoining(voter)
+                    || raft.acknowledgedIndex(voter) < owed.computeIfAbsent(name, _ -> committed)) {
                 return tell(State.UNDER_WAY, changes.progress(voter));
             }
             owed.remove(name);
