@@ -46,11 +46,11 @@ spec:
       initContainers:
         - name: restore
           {{- include "meridian.container" $ }}
-          {{- /* Once for each volume: a pod may start again. */}}
+          {{- /* Once for each volume: a pod may start again. A pod that was added gets its data from the others. */}}
           command:
             - /bin/sh
             - -c
-            - test -e /data/was-restored || { meridian admin restore --config /etc/meridian/node.yaml "$@" && touch /data/was-restored; }
+            - test -e /data/was-restored || test "${MERIDIAN_NODE##*-}" -ge {{ (include "meridian.ownRegion" $ | fromYaml).initialVoters | int }} || { meridian admin restore --config /etc/meridian/node.yaml "$@" && touch /data/was-restored; }
             - restore
           args: {{ toJson . }}
       {{- end }}

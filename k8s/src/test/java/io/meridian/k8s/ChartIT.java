@@ -99,6 +99,21 @@ class ChartIT {
     }
 
     @Test
+    void onlyThePodsThatTheClusterBeginsWithAreRestored() throws Exception {
+        List<String> restore = Chart.render("shop", "--set", "restoreOptions={--from-cluster,old}")
+                .pod()
+                .getInitContainers()
+                .getFirst()
+                .getCommand();
+        // A restore that is tried fails: there is no program on the path.
+        Tools.Ended voter = Tools.run(restore, Map.of("MERIDIAN_NODE", "shop-2", "PATH", "/nonexistent"));
+        Tools.Ended added = Tools.run(restore, Map.of("MERIDIAN_NODE", "shop-3", "PATH", "/nonexistent"));
+
+        assertThat(voter.output()).contains("meridian", "not found");
+        assertThat(added.status()).as(added.output()).isZero();
+    }
+
+    @Test
     void withAllValuesEveryKindAndFieldIsKnown() throws Exception {
         Manifests manifests = Chart.render("shop", "--values", Chart.ALL_VALUES);
 
