@@ -2,11 +2,12 @@
 package io.meridian.bench.system;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -17,7 +18,8 @@ public final class Ports {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
     private static final int TRIES = 1000;
-    private static final Set<Integer> TAKEN = new HashSet<>();
+    // Kept, because the collector would close them.
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private Ports() {}
 
@@ -30,23 +32,29 @@ public final class Ports {
     public static synchronized int first(int count) {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST - count);
-            if (areFree(port, count)) {
-                for (int j = 0; j < count; j++) {
-                    TAKEN.add(port + j);
-                }
+            if (claimAll(port, count)) {
                 return port;
             }
         }
         throw new IllegalStateException("no " + count + " free ports between " + LOWEST + " and " + HIGHEST);
     }
 
-    private static boolean areFree(int first, int count) {
+    private static boolean claimAll(int first, int count) {
         for (int port = first; port < first + count; port++) {
-            if (TAKEN.contains(port) || !isFree(port)) {
+            if (!claim(port) || !isFree(port)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Holds the UDP port of the same number until this process ends, so that no process gives the port again. */
+    private static boolean claim(int port) {
+        try {
+            return CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException claimed) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {

@@ -2,10 +2,11 @@
 package io.meridian.server.demo;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -13,13 +14,16 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>A port that the operating system picks may be taken by any outgoing connection before its listener starts, and
  * stays busy for a minute after that connection's end. Linux picks from 32768 up, other systems from higher still. The
- * ports given here are lower, and no port is given twice in a process.
+ * ports given here are lower.
+ *
+ * <p>No port is given twice, not even by two processes: each holds the UDP port of the same number until it ends.
  */
 public final class FreePorts {
     private static final int LOWEST = 12_000;
     private static final int HIGHEST = 32_000;
     private static final int TRIES = 10_000;
-    private static final Set<Integer> GIVEN = new HashSet<>();
+    // Kept, because the collector would close them.
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private FreePorts() {}
 
@@ -32,23 +36,28 @@ public final class FreePorts {
     public static synchronized int first(int... offsets) {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-            if (areFree(port, offsets)) {
-                for (int offset : offsets) {
-                    GIVEN.add(port + offset);
-                }
+            if (claimAll(port, offsets)) {
                 return port;
             }
         }
         throw new IllegalStateException("no free ports between " + LOWEST + " and " + HIGHEST);
     }
 
-    private static boolean areFree(int first, int... offsets) {
+    private static boolean claimAll(int first, int... offsets) {
         for (int offset : offsets) {
-            if (GIVEN.contains(first + offset) || !isFree(first + offset)) {
+            if (!claim(first + offset) || !isFree(first + offset)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean claim(int port) {
+        try {
+            return CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException claimed) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {
