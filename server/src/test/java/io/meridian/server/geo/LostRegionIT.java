@@ -43,6 +43,7 @@ final class LostRegionIT {
                 Operator operator = new Operator(cluster);
                 Client survivor = cluster.client("eu-1")) {
             assertThat(survivor.run("SET kept v")).isEqualTo("OK");
+            awaitCopies(cluster);
             String order = "fail-over?from=ap&to=eu&run=1";
             assertThat(operator.refusal("eu-1", order + "&dry-run")).containsAnyOf("switch-over", "can elect");
             String leader = cluster.awaitLeader("ap");
@@ -139,6 +140,7 @@ final class LostRegionIT {
             try (Client before = cluster.client("eu-1")) {
                 assertThat(before.run("SET kept v")).isEqualTo("OK");
             }
+            awaitCopies(cluster);
             cluster.kill("ap-1", "ap-2", "ap-3");
             for (String node : plan.nodesOf("ap")) {
                 cluster.loseDisk(node);
@@ -156,6 +158,16 @@ final class LostRegionIT {
             assertThat(cluster.awaitLeader("ap")).startsWith(home);
             try (Client back = cluster.client("ap-2")) {
                 assertThat(back.run("APPEND kept w")).isEqualTo("2");
+            }
+        }
+    }
+
+    /** Waits until all nodes of eu show the key "kept": its write was acknowledged without any learner. */
+    private static void awaitCopies(LocalCluster cluster) {
+        for (String node : cluster.plan().nodesOf("eu")) {
+            try (Client client = cluster.client(node)) {
+                assertThat(client.run("MERIDIAN CONSISTENCY eventual")).isEqualTo("OK");
+                Await.until(node + " has the key", () -> client.run("GET kept").equals("v"));
             }
         }
     }
