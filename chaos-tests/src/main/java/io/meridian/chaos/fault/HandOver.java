@@ -31,7 +31,7 @@ record HandOver() implements Fault {
                             PATIENCE,
                             () -> {
                                 Cluster.Ended order = cluster.run(node, PATIENCE, "admin", "hand-over");
-                                said.set(order.said());
+                                said.set(order.said() + " (status " + order.status() + ")");
                                 return order.status() == 0;
                             },
                             () -> "another node leads; the last order said: " + said));
