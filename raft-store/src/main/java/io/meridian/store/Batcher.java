@@ -182,13 +182,13 @@ final class Batcher {
         submit(bundle, completion, null);
     }
 
-    /** @param closed why a leader refuses the bundle all the same, so that it is sent again; null where it does not */
-    void submit(Bundle bundle, Bundle.Completion completion, @Nullable String closed) {
+    /** @param refusalReason why even a leader refuses the bundle, which is then sent again; null to accept it */
+    void submit(Bundle bundle, Bundle.Completion completion, @Nullable String refusalReason) {
         Waiting waiting = new Waiting(bundle, completion);
         Intake.Refusal refused;
         lock.lock();
         try {
-            refused = intake.take(waiting, isLeading() ? closed : "not the leader");
+            refused = intake.take(waiting, isLeading() ? refusalReason : "not the leader");
         } finally {
             lock.unlock();
         }

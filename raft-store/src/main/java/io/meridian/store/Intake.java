@@ -60,11 +60,11 @@ final class Intake {
     /**
      * Queues a bundle and returns null, or says why it is not taken.
      *
-     * @param closed why none is taken now; null where they are
+     * @param refusalReason why bundles are refused now; null if they are accepted
      */
     @Nullable
-    Refusal take(Waiting waiting, @Nullable String closed) {
-        Refusal refusal = refusalOf(waiting, closed);
+    Refusal take(Waiting waiting, @Nullable String refusalReason) {
+        Refusal refusal = refusalOf(waiting, refusalReason);
         if (refusal == null) {
             queue.add(waiting);
             queuedCommands += waiting.bundle.size();
@@ -77,9 +77,9 @@ final class Intake {
         return refusal;
     }
 
-    private @Nullable Refusal refusalOf(Waiting waiting, @Nullable String closed) {
-        if (closed != null) {
-            return new Refusal(Outcome.NOT_APPLIED, closed);
+    private @Nullable Refusal refusalOf(Waiting waiting, @Nullable String refusalReason) {
+        if (refusalReason != null) {
+            return new Refusal(Outcome.NOT_APPLIED, refusalReason);
         }
         if (noWrites != null && !waiting.isOnlyReads() && !(takesRemovals && isShortRemoval(waiting))) {
             return noWrites;

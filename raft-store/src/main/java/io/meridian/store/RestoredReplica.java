@@ -64,7 +64,7 @@ public final class RestoredReplica {
         return restored.exists();
     }
 
-    /** Refuses unless this very state is the one that {@link #exists}. It is changed, as by {@link #write}. */
+    /** Refuses unless this state is the one that {@link #exists}. Calls {@link GroupState#beginAnew} on it. */
     public void requireSame(GroupState state) throws StoreException {
         state.beginAnew();
         restored.requireSame(state.appliedIndex(), state.digest().toString());

@@ -32,7 +32,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
      */
     static final Status.Code NOT_OPEN_YET = Status.Code.NOT_FOUND;
 
-    /** Answers one after version 0, where the node has files of the group that it has not read yet. The asker waits. */
+    /** The node has files of the group but has not read them yet, so the asker must wait. Not sent at version 0. */
     static final Status.Code OPENING = Status.Code.ABORTED;
 
     private final PeerIdentity self;

@@ -27,7 +27,7 @@ public final class Attempts<S> {
         }
     };
 
-    /** Has nothing more taken of the attempt in which a bundle failed, nor of lower ones. */
+    /** Refuses further bundles of this attempt, and of earlier ones. */
     public void failed(S sender, int attempt) {
         lowestTaken.merge(sender, attempt + 1, Math::max);
     }
