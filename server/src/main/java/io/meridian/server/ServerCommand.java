@@ -11,6 +11,7 @@ import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
 import io.meridian.server.node.StartException;
 import io.meridian.server.node.Version;
+import java.security.Security;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -40,6 +41,10 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException, InterruptedException {
+        // Before any name is looked up. A pod comes back with another address, and the JVM would keep the old one for
+        // 30 s, on top of what the name server does.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         ConfigLoader.Loaded loaded = option.load();
         NodeConfig config = loaded.config();
         if (dryRun) {

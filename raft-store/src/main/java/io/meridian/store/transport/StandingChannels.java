@@ -13,13 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One channel to each other node, which stays while that node goes, comes back, or moves. Safe for any thread. */
 public final class StandingChannels implements AutoCloseable {
-    private final PeerChannels peers;
+    private final Function<String, Optional<ManagedChannel>> opener;
     private final PeerAddresses addresses;
-    private final int inboundMessageBytesMax;
     // These two are guarded by the monitor.
     private final Map<String, Opened> opened = new HashMap<>();
     private boolean isClosed;
@@ -27,9 +27,12 @@ public final class StandingChannels implements AutoCloseable {
     private record Opened(PeerAddresses.HostPort address, ManagedChannel channel) {}
 
     public StandingChannels(PeerChannels peers, PeerAddresses addresses, int inboundMessageBytesMax) {
-        this.peers = peers;
+        this(node -> peers.open(node, inboundMessageBytesMax), addresses);
+    }
+
+    StandingChannels(Function<String, Optional<ManagedChannel>> opener, PeerAddresses addresses) {
+        this.opener = opener;
         this.addresses = addresses;
-        this.inboundMessageBytesMax = inboundMessageBytesMax;
     }
 
     /** The channel to a node; while its address is not known, calls fail as they do for one that does not run. */
@@ -56,13 +59,18 @@ public final class StandingChannels implements AutoCloseable {
         if (last != null
                 && address.equals(Optional.of(last.address()))
                 && last.channel().getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+            if (last.channel().getState(false) == ConnectivityState.IDLE) {
+                // Has the name looked up again. A pod comes back with another IP address, and gRPC would first wait
+                // seconds for the old one.
+                last.channel().enterIdle();
+            }
             return Optional.of(last.channel());
         }
         if (last != null) {
             opened.remove(node);
             last.channel().shutdownNow();
         }
-        Optional<ManagedChannel> channel = address.flatMap(_ -> peers.open(node, inboundMessageBytesMax));
+        Optional<ManagedChannel> channel = address.flatMap(_ -> opener.apply(node));
         channel.ifPresent(made -> opened.put(node, new Opened(address.orElseThrow(), made)));
         return channel;
     }
