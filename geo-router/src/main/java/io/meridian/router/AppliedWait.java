@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * behind.
  */
 final class AppliedWait implements Waits.Wait {
+    /** How often a wait looks whether the replica has entered a new epoch: no event tells that. */
+    private static final long EPOCH_MILLIS = 50;
+
     private final Lane lane;
     private final long timeoutMillis;
     private final GroupRoute route;
@@ -22,6 +25,7 @@ final class AppliedWait implements Waits.Wait {
     private Runnable forget = () -> {};
     private @Nullable Future<?> expiry;
     private boolean isOver;
+    private long epochLooks;
 
     /**
      * @param timeoutMillis after so long the wait is over; only the action of {@link #orElse} is told
@@ -37,14 +41,21 @@ final class AppliedWait implements Waits.Wait {
     }
 
     private void begin() {
+        if (route.isLeftBehind()) {
+            if (++epochLooks <= timeoutMillis / EPOCH_MILLIS) {
+                Future<?> look = lane.schedulable(this::begin, EPOCH_MILLIS);
+                forget = () -> look.cancel(false);
+            }
+            return;
+        }
         Replica replica = route.replica();
         forget = replica.whenApplied(
                 index,
                 timeoutMillis,
                 isApplied -> lane.run(() -> {
-                    if (isApplied) {
+                    if (isApplied && !route.isLeftBehind()) {
                         end(applied);
-                    } else if (!isOver && !replica.equals(route.replica())) {
+                    } else if (!isOver && (isApplied || !replica.equals(route.replica()))) {
                         begin();
                     }
                 }));

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  */
 final class EarlyReads {
     /** Where in the log a bundle with writes was answered. */
-    private record Written(long sequence, long incarnation, long index) {
+    private record Written(long sequence, long epoch, long incarnation, long index) {
         Written later(Written other) {
             return other.sequence > sequence ? other : this;
         }
@@ -20,7 +20,7 @@ final class EarlyReads {
 
     // By the sequence of each open bundle of reads alone: the last answered write before it. Mostly empty.
     private final TreeMap<Long, Written> before = new TreeMap<>();
-    private Written last = new Written(-1, 0, 0);
+    private Written last = new Written(-1, 0, 0, 0);
 
     /** Notes a bundle that takes no more commands. */
     void sealed(Bundle bundle) {
@@ -32,7 +32,7 @@ final class EarlyReads {
     /** Notes the group's answer to a bundle. */
     void answered(Bundle bundle, long incarnation, long index) {
         if (bundle.writes() > 0) {
-            Written written = new Written(bundle.sequence(), incarnation, index);
+            Written written = new Written(bundle.sequence(), bundle.epoch(), incarnation, index);
             last = last.later(written);
             if (!before.isEmpty()) {
                 before.tailMap(bundle.sequence()).replaceAll((_, known) -> known.later(written));
@@ -43,7 +43,10 @@ final class EarlyReads {
     /** Whether a bundle of reads alone, answered at this index, has missed a write before it. */
     boolean isEarly(Bundle bundle, long incarnation, long index) {
         Written written = bundle.writes() == 0 ? before.get(bundle.sequence()) : null;
-        return written != null && written.incarnation() == incarnation && index < written.index();
+        return written != null
+                && written.epoch() == bundle.epoch()
+                && written.incarnation() == incarnation
+                && index < written.index();
     }
 
     /** Forgets a bundle that is not sent any more. */

@@ -73,7 +73,13 @@ final class GroupRoute {
 
     /** Whether this node's replica is from before a fail-over: its indexes may then be those of lost entries. */
     boolean isLeftBehind() {
-        return replica.epoch() < epoch();
+        // A provider's epoch is checked where it is asked.
+        return replica.epoch() < epoch() && !isRemote();
+    }
+
+    /** Whether this node has applied an index of the history that counts; 0 stands for none. */
+    boolean hasApplied(long index) {
+        return index == 0 || (!isLeftBehind() && index <= replica.appliedIndex());
     }
 
     /** Whether this node's replica serves, with the history that counts. */

@@ -34,7 +34,7 @@ final class SyncWait implements Waits.Wait {
         while (routes.hasNext()) {
             GroupRoute route = routes.next();
             long floor = floors.ofAll(route);
-            if (floor > route.replica().appliedIndex()) {
+            if (!route.hasApplied(floor)) {
                 long leftMillis = Math.max(0, (deadlineNanos - router.nanos()) / 1_000_000);
                 Reply notFresh = new Reply.Failure("ERR not fresh after " + timeoutMillis + " ms");
                 wait = new AppliedWait(

@@ -6,7 +6,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -92,9 +91,8 @@ final class Writes implements Sender {
             return;
         }
         int database = session.databaseId();
-        Replica replica = session.home().replica();
         long floor = promises.floors().ofAll(session.home());
-        if (floor <= replica.appliedIndex()) {
+        if (session.home().hasApplied(floor)) {
             renewRights(database);
             then.run();
             return;

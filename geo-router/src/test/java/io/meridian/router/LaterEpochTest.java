@@ -70,6 +70,20 @@ class LaterEpochTest extends BesideHome {
     }
 
     @Test
+    void aWaitForAnIndexEndsOnlyInTheNewEpoch() {
+        apply(5);
+        session.promises().floors().raise(session.home(), replica.incarnation(), 3);
+
+        send("MERIDIAN SYNC " + session.promises().floors().text());
+        time.pass(PATIENCE_MILLIS);
+        assertThat(replies).isEmpty();
+
+        replica.epoch(EPOCH);
+        time.pass(TIMEOUT_MILLIS / 2);
+        assertThat(replies).singleElement().asString().contains("OK");
+    }
+
+    @Test
     void asTheOldLeaderItAnswersNoBoundedRead() {
         apply(1);
         session.promises().level(Consistency.bounded(1_000));

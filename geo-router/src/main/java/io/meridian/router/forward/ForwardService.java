@@ -67,7 +67,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
      * @param replicas this node's that have been started, by group; may change
      * @param replyBytesMax a longer reply becomes an error; below {@link ForwardClient#MESSAGE_BYTES_MAX}
      * @param waitMillisMax so long a request may wait for an index; then it is refused, and its sender may ask again
-     * @param readers runs linearizable reads once they are confirmed; long ones give up there
+     * @param readers has linearizable reads confirmed, and runs them then; long ones give up there
      * @param longReads runs long reads; the same as for this node's own clients
      * @param turns the blocked clients that wait at the groups that this node leads
      */
