@@ -25,6 +25,7 @@ final class DigestPoint {
     private final AppliedState state;
     private final AtomicReference<@Nullable Wanted> wanted = new AtomicReference<>();
     private final AtomicInteger adding = new AtomicInteger();
+    private final AtomicInteger orderedSnapshots = new AtomicInteger();
     private volatile BooleanSupplier isSnapshotFirst = () -> false;
 
     private record Wanted(long momentMillis, long askedNanos, CompletableFuture<Replica.Digest> digest) {}
@@ -63,10 +64,19 @@ final class DigestPoint {
         isSnapshotFirst = isSnapshotWanted;
     }
 
+    /** The same for a snapshot outside of the schedule, until the result is run, once. */
+    Runnable giveWay() {
+        orderedSnapshots.incrementAndGet();
+        return orderedSnapshots::decrementAndGet;
+    }
+
     /** Adds up the digest of the state as it is now, on the caller's thread: see {@link AppliedState#digest}. */
     Replica.Digest now(LongSupplier index, Duration patience) {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
-        while (isSnapshotFirst.getAsBoolean() && state.failure() == null && System.nanoTime() - deadlineNanos < 0) {
+        while ((orderedSnapshots.get() > 0 || isSnapshotFirst.getAsBoolean()) && state.failure() == null) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IllegalStateException("the replica is busy with a snapshot");
+            }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         adding.incrementAndGet();

@@ -435,16 +435,15 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         return counters;
     }
 
-    /**
-     * Adds up the digest while entries go on being applied; blocks for a time in proportion to the keys.
-     *
-     * @throws IllegalStateException with the reason, when the replica has stopped inside an entry, or is busy with a
-     *     snapshot or an export for ten seconds
-     */
+    /** As {@link #digest(Duration)}, with a minute's patience. */
     public Digest digest() {
-        // Raft's own entries count too, as in a snapshot's index: else a replica that came from one would tell another
-        // index.
-        return digestPoint().now(this::appliedIndex, Duration.ofSeconds(10));
+        return digest(Duration.ofMinutes(1));
+    }
+
+    /** Adds up the digest, waiting so long for a snapshot first; blocks and fails as {@link AppliedState#digest}. */
+    public Digest digest(Duration patience) {
+        // Raft's own entries count too: else a replica that came from a snapshot would tell another index.
+        return digestPoint().now(this::appliedIndex, patience);
     }
 
     /** This replica, for making backups of it. */

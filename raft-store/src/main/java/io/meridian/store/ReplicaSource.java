@@ -104,7 +104,12 @@ public final class ReplicaSource implements Source {
     public Saved save() throws IOException {
         try {
             awaitFreshness();
-            saveSnapshot();
+            Runnable letDigestsIn = replica.digestPoint().giveWay();
+            try {
+                saveSnapshot();
+            } finally {
+                letDigestsIn.run();
+            }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node stops");

@@ -49,6 +49,8 @@ final class SnapshotScheduleTest {
                     fill(cluster, 30);
                     eventually("a snapshot is saved", () -> replica.counters().snapshotsSaved() > saved);
                 }
+                // Nor that of a backup.
+                replica.source().save().snapshot().close();
             } finally {
                 isOver.set(true);
                 asking.join();

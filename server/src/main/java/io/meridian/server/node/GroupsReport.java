@@ -7,6 +7,7 @@ import io.meridian.store.NodeCalendar;
 import io.meridian.store.Replica;
 import io.meridian.store.ReplicaStatus;
 import io.meridian.store.Store;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The figures for clients about the groups that this node has replicas of, in the order of their names. */
 final class GroupsReport {
+    /** How long MERIDIAN DIGEST waits for replicas that are busy. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
     private final Store store;
     // One digest at a time: each goes through all keys of this node.
     private final ThreadPoolExecutor digesting =
@@ -42,10 +46,7 @@ final class GroupsReport {
                 .toList();
     }
 
-    /**
-     * The wall clock that clients compute times from, as for EXPIREAT: the group's calendar does not depend on this
-     * node's.
-     */
+    /** The time that clients compute others from, as for EXPIREAT: see {@link NodeCalendar}. */
     long calendarMicros() {
         return NodeCalendar.micros(store);
     }
@@ -73,15 +74,18 @@ final class GroupsReport {
 
     /** MERIDIAN DIGEST, as {@link io.meridian.engine.command.Host#digests} has it. */
     Response digests() {
+        // From now, not from its turn: else the waits of all who ask would add up.
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         return new Response.Later(CompletableFuture.supplyAsync(
-                () -> new Reply.Array(
-                        replicas().stream().map(GroupsReport::digest).toList()),
+                () -> new Reply.Array(replicas().stream()
+                        .map(replica -> digest(replica, deadlineNanos))
+                        .toList()),
                 digesting));
     }
 
-    private static Reply digest(Replica replica) {
+    private static Reply digest(Replica replica, long deadlineNanos) {
         try {
-            Replica.Digest digest = replica.digest();
+            Replica.Digest digest = replica.digest(Duration.ofNanos(deadlineNanos - System.nanoTime()));
             return new Reply.Array(List.of(
                     Reply.Bulk.of(replica.group()),
                     new Reply.Int(digest.index()),
