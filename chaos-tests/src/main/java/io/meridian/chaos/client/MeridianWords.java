@@ -66,14 +66,16 @@ public final class MeridianWords {
         List<ReplicaDigest> digests = new ArrayList<>();
         if (connection.require("MERIDIAN", "DIGEST") instanceof List<?> groups) {
             for (Object group : groups) {
-                if (group instanceof List<?> fields && fields.size() >= 3) {
+                if (!(group instanceof List<?> fields) || fields.size() < 3) {
+                    throw new IllegalStateException("not a digest: " + group);
+                }
+                // A replica that tells an error instead counts as silent.
+                if (fields.get(2) instanceof String digest) {
                     digests.add(new ReplicaDigest(
                             node,
                             fields.get(0).toString(),
                             Long.parseLong(fields.get(1).toString()),
-                            fields.get(2).toString()));
-                } else {
-                    throw new IllegalStateException("not a digest: " + group);
+                            digest));
                 }
             }
         }
