@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import io.meridian.store.files.FileTrouble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Deletes what is not needed to restore any moment of the time that is kept. */
 final class Retention {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
     /** A backup that another node is writing is left alone for so long, however little is kept. */
     private static final Duration UNFINISHED = Duration.ofDays(1);
 
@@ -26,10 +30,14 @@ final class Retention {
                 trustedMillis(found, newest, policy.interval()) - policy.keep().toMillis();
         prune(files, found, newest.incarnation(), horizon, newest.millis());
         for (GroupFiles other : removed.groups()) {
-            Inventory left = Inventory.read(other);
-            Optional<Inventory.Reach> last = left.best(_ -> true);
-            if (last.isPresent()) {
-                prune(other, left, last.get().backup().incarnation(), horizon, newest.millis());
+            try {
+                Inventory left = Inventory.read(other);
+                Optional<Inventory.Reach> last = left.best(_ -> true);
+                if (last.isPresent()) {
+                    prune(other, left, last.get().backup().incarnation(), horizon, newest.millis());
+                }
+            } catch (IOException failed) {
+                LOG.warn("old backups stay in {} for now: {}", other, FileTrouble.text(failed));
             }
         }
     }
