@@ -11,8 +11,8 @@ public final class NodeCalendar {
     /** Replicas up to this staleness count as equally fresh: else the time would hop between their calendars. */
     private static final long FRESH_MILLIS = 5_000;
 
-    private static final Comparator<Replica> FRESHEST = Comparator.comparingLong((Replica replica) ->
-                    replica.isServing() ? Math.max(FRESH_MILLIS, replica.stalenessMillis()) : Long.MAX_VALUE)
+    private static final Comparator<Replica> FRESHEST = Comparator.comparing((Replica replica) -> !replica.isServing())
+            .thenComparingLong(replica -> Math.max(FRESH_MILLIS, replica.stalenessMillis()))
             .thenComparing(Replica::group);
 
     private NodeCalendar() {}
