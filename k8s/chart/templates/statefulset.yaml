@@ -50,7 +50,7 @@ spec:
           command:
             - /bin/sh
             - -c
-            - test -e /data/was-restored || test "${MERIDIAN_NODE##*-}" -ge {{ (include "meridian.ownRegion" $ | fromYaml).initialVoters | int }} || { meridian admin restore --config /etc/meridian/node.yaml "$@" && touch /data/was-restored; }
+            - test -e /data/was-restored || { test "${MERIDIAN_NODE##*-}" -ge {{ (include "meridian.ownRegion" $ | fromYaml).initialVoters | int }} && echo "not one of the initialVoters, so it copies from the others"; } || { meridian admin restore --config /etc/meridian/node.yaml "$@" && touch /data/was-restored; }
             - restore
           args: {{ toJson . }}
       {{- end }}
