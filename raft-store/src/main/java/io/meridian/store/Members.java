@@ -49,7 +49,7 @@ public final class Members {
         this.raft = raft;
         this.seats = raft.seats();
         this.folder = folder;
-        // By default about as long as a node that restarts takes to open its port.
+        // Enough for a process that restarts at once. More would delay each region that begins before the others.
         CopiesElsewhere copies =
                 new CopiesElsewhere(Duration.ofMillis(3L * store.tuning().electionTimeoutMillis()));
         this.introductions = new Introductions(
