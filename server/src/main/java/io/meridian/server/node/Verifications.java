@@ -173,7 +173,7 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
         }
         return switch (run.end().state()) {
             case RUNNING ->
-                Outcome.underWay("%d of %d groups are compared"
+                Outcome.underWay("comparing: %d of %d groups done"
                                 .formatted(run.found().size(), replicas.size()))
                         .at(run.found().size(), replicas.size());
             case FAILED -> Outcome.refused("it failed: " + run.end().exceptionNow());
