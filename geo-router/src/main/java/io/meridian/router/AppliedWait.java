@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppliedWait implements Waits.Wait {
     /** How often a wait looks whether the replica has entered a new epoch: no event tells that. */
-    private static final long EPOCH_MILLIS = 50;
+    private static final long LOOK_MILLIS = 50;
 
     private final Lane lane;
     private final long timeoutMillis;
@@ -41,9 +41,9 @@ final class AppliedWait implements Waits.Wait {
     }
 
     private void begin() {
-        if (route.isLeftBehind()) {
-            if (++epochLooks <= timeoutMillis / EPOCH_MILLIS) {
-                Future<?> look = lane.schedulable(this::begin, EPOCH_MILLIS);
+        if (route.isFromBeforeFailOver()) {
+            if (++epochLooks <= timeoutMillis / LOOK_MILLIS) {
+                Future<?> look = lane.schedulable(this::begin, LOOK_MILLIS);
                 forget = () -> look.cancel(false);
             }
             return;
@@ -53,7 +53,7 @@ final class AppliedWait implements Waits.Wait {
                 index,
                 timeoutMillis,
                 isApplied -> lane.run(() -> {
-                    if (isApplied && !route.isLeftBehind()) {
+                    if (isApplied && !route.isFromBeforeFailOver()) {
                         end(applied);
                     } else if (!isOver && (isApplied || !replica.equals(route.replica()))) {
                         begin();

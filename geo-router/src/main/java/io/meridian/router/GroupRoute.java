@@ -72,19 +72,19 @@ final class GroupRoute {
     }
 
     /** Whether this node's replica is from before a fail-over: its indexes may then be those of lost entries. */
-    boolean isLeftBehind() {
+    boolean isFromBeforeFailOver() {
         // A provider's epoch is checked where it is asked.
         return replica.epoch() < epoch() && !isRemote();
     }
 
     /** Whether this node has applied an index of the history that counts; 0 stands for none. */
     boolean hasApplied(long index) {
-        return index == 0 || (!isLeftBehind() && index <= replica.appliedIndex());
+        return index == 0 || (!isFromBeforeFailOver() && index <= replica.appliedIndex());
     }
 
     /** Whether this node's replica serves, with the history that counts. */
     boolean servesHere() {
-        return replica.isServing() && !isLeftBehind();
+        return replica.isServing() && !isFromBeforeFailOver();
     }
 
     int ordinal() {

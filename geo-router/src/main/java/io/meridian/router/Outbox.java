@@ -373,6 +373,7 @@ final class Outbox {
 
     private void applied(Flight flight, Reply[] replies, long incarnation, long index) {
         isDiskFull &= flight.bundle.addsNothing();
+        // Before remove(), which makes earlyReads forget the bundle.
         boolean isEarly = earlyReads.isEarly(flight.bundle, incarnation, index);
         remove(flight);
         for (int i = flight.withdrawn.nextClearBit(0); i < replies.length; i = flight.withdrawn.nextClearBit(i + 1)) {

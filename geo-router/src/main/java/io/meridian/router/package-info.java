@@ -13,7 +13,7 @@
  *   <li>Taking a command. Session: {@code RouterSession}, {@code Order}, {@code Locals}, {@code Waits}. Lane:
  *       {@code Lane}. Node: {@code Router}, {@code Sessions}, {@code Routes}, {@code GroupRoute}.
  *   <li>Writes. Session: {@code Writes}, {@code Transactions}, {@code Multi}. Lane: {@code Outbox}, {@code Flight},
- *       {@code LateReads}.
+ *       {@code LateReads}, {@code EarlyReads}.
  *   <li>Reads. Session: {@code Reads}, {@code AwaitedRead}, {@code Promises}, {@code Floors}. Node: {@code LongReads}.
  *   <li>Blocked clients. Session: {@code BlockedCommands}, {@code BlockedRead}, {@code BlockedWrite}. Node:
  *       {@code Turns}, {@code AwaitedKeys}.

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * may ask.
  */
 final class CalendarChanges {
-    /** There is one for each time that the clocks were set back: far more than a log holds between two snapshots. */
+    /** The most that are kept. Each setting back of the clocks adds one, so far fewer occur between two snapshots. */
     static final int CHANGES_MAX = 1_024;
 
     // By the first index at which it holds.
@@ -38,7 +38,7 @@ final class CalendarChanges {
         return aheadMillis;
     }
 
-    /** At an index; for one before all that are remembered, as at the first of those. */
+    /** The value at an index. For an index before the oldest change that is kept, the value of that change. */
     synchronized long aheadMillisAt(long index) {
         Map.Entry<Long, Long> change = changes.floorEntry(index);
         if (change == null) {

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a replica's digest behind the first entry of a moment that is still to come, or of a later one: all replicas
- * that are asked in time do so at the same index, and the log needs no entry that says so (ADR 0050). Safe for any
+ * that are asked in time do so at the same index, and the log needs no entry that says so (ADR 0050).
+ *
+ * <p>Also decides whether a digest or a snapshot goes first: only one can walk the state at a time. Safe for any
  * thread.
  */
 final class DigestPoint {
@@ -59,12 +61,12 @@ final class DigestPoint {
         return mine.digest();
     }
 
-    /** Has {@link #now} wait while this holds: else one digest after the other would keep all snapshots back. */
+    /** Makes {@link #now} wait while the condition holds, so that repeated digests cannot hold up all snapshots. */
     void giveWayWhile(BooleanSupplier isSnapshotWanted) {
         isSnapshotFirst = isSnapshotWanted;
     }
 
-    /** The same for a snapshot outside of the schedule, until the result is run, once. */
+    /** Makes {@link #now} wait for a backup's snapshot. The caller must run the result once, when that has ended. */
     Runnable giveWay() {
         orderedSnapshots.incrementAndGet();
         return orderedSnapshots::decrementAndGet;

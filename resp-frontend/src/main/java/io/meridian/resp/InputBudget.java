@@ -54,8 +54,8 @@ public final class InputBudget {
     }
 
     /**
-     * Like {@link #hasRoom}. Where the budget of all is the reason for a no, runs the action once, on any thread, as
-     * soon as that is not spent. The action may be given again before that.
+     * Like {@link #hasRoom}. If only the node's budget is spent, runs the action once, on any thread, when there is
+     * room again. The same action may be passed again meanwhile.
      */
     boolean hasRoomElseWait(long ownBytes, Runnable action) {
         if (hasRoom(ownBytes)) {

@@ -160,7 +160,8 @@ public interface Replica {
     /**
      * Tells the action once whether the index was applied in time: true at once on this thread, or later on the
      * applier's, so it must not take long; false on any. By true, the entry's effects have been told, which {@link
-     * #appliedIndex} does not promise.
+     * #appliedIndex} does not promise. After a fail-over the index may be that of a lost entry: the caller must check
+     * the epoch.
      *
      * @param timeoutMillis from 0 on; false comes a moment later than that, so a caller that must be exact has a timer
      *     too
@@ -189,8 +190,8 @@ public interface Replica {
     /**
      * Runs a query on the newest committed state, on voters of the home region only.
      *
-     * @param reader runs the query, and then the completion; a failure may come on any thread. That of a
-     *     {@linkplain Query#isShort short} query may be given one task before, which asks the voters
+     * @param reader runs the query and then the completion; a failure may come on any thread. For a
+     *     {@linkplain Query#isShort short} query it may first be given the task that asks the voters
      */
     void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion);
 

@@ -123,7 +123,7 @@ public final class Recovery {
         long millis = state.epochMillis() - state.aheadMillis();
         long knownMillis = Math.max(millis, backup.millis());
         boolean isInGap = goal.time().isPresent() && isAtEnd && reach.isBeforeGap() && goal.lastMillis() > knownMillis;
-        // A group that ran on may have been given keys, by one whose own archive ends before that.
+        // A group that went on after this state may have received keys, from one whose archive ends before that move.
         if (isInGap && !(found.endsIncarnation(reach) && isUnused.test(state))) {
             throw new UnusableException("the archive in " + files + " does not tell what was at "
                     + goal.time().get() + ": the last moment before its gap is " + Instant.ofEpochMilli(knownMillis)

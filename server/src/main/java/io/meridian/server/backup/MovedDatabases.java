@@ -87,10 +87,11 @@ final class MovedDatabases {
     /** Refuses to take a move back where the new group may have opened and taken writes that its archive lacks. */
     private void requireNoSwitchIntoGap(Database database, String group) throws IOException {
         Residence residence = of(group).residences().get(database.id());
-        String receiver = residence == null
-                ? ""
-                : residence.next().receiverSince(residence.layout()).orElse("");
-        if (residence == null || receiver.isEmpty()) {
+        if (residence == null) {
+            return;
+        }
+        String receiver = residence.next().receiverSince(residence.layout()).orElse(null);
+        if (receiver == null) {
             return;
         }
         String switched = "keys of database '" + database.name() + "' were being switched to group " + receiver;
