@@ -11,9 +11,14 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.GroupLevels;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.list.ListValue;
+import io.meridian.engine.value.ValueType;
+import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.TestClient.Fate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An entry that cannot be applied stops the replica, loudly and for good. */
+/** An entry that cannot be applied, or a snapshot that cannot be loaded, stops the replica, loudly and for good. */
 final class ApplierFailureTest {
     @TempDir
     Path directory;
@@ -55,6 +60,30 @@ final class ApplierFailureTest {
             eventually(
                     "it stops at the same entry", () -> again.status().problem().isPresent());
             assertThat(again.isServing()).isFalse();
+        }
+    }
+
+    /** The file is whole, so this is a fault of the program. Unless the replica says so, it seems to load for ever. */
+    @Test
+    void aSnapshotWhoseLoadThrowsStopsTheReplica() throws Exception {
+        ValueType faulty = new ValueType(ListValue.TYPE.tag(), "list", _ -> {
+            throw new StackOverflowError();
+        });
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
+            cluster.startAll();
+            cluster.stop("far");
+            LostDiskTest.deleteAll(cluster.directoryOf("far"));
+            new TestClient().run(cluster, "RPUSH list element");
+            cluster.cutLog();
+            cluster.version(
+                    "far",
+                    new CommandTable(AllCommands.TABLE.commands(), GroupLevels.KNOWN, new ValueTypes(List.of(faulty))));
+
+            Replica far = cluster.start("far").replica();
+
+            eventually("it has stopped", () -> far.status().problem().isPresent());
+            assertThat(far.status().problem().orElseThrow()).contains("could not be loaded", "StackOverflowError");
+            assertThat(far.stoppage()).isPresent();
         }
     }
 

@@ -125,53 +125,6 @@ final class LostDiskTest {
         }
     }
 
-    /** Its operator may stop the next node then. */
-    @Test
-    void aReplacementIsDoneOnlyWhenTheNodeHasTheLog() throws Exception {
-        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
-            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
-            cluster.startAll();
-            cluster.lead("a");
-            long index = 0;
-            for (int i = 0; i < 40; i++) {
-                index = new TestClient()
-                        .run(cluster, "SET k " + "v".repeat(1 << 20))
-                        .index();
-            }
-            cluster.stop("c");
-            deleteAll(cluster.directoryOf("c"));
-            cluster.delay((from, to) -> from.equals("c") || to.equals("c") ? 100_000_000 : 0);
-            Replica empty = cluster.start("c").replica();
-            awaitLockedOut(empty);
-
-            eventually("it is replaced", () -> stateOf(cluster.running("a").store(), "c") == State.DONE);
-
-            assertThat(empty.raft().getLastLogIndex()).isGreaterThanOrEqualTo(index);
-        }
-    }
-
-    @Test
-    void aVoterIsNotReplacedWhereItIsWholeOrTooFewOthersAreThere() throws Exception {
-        try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
-            cluster.startAll();
-            new TestClient().run(cluster, "SET k v");
-            Store store = cluster.running("a").store();
-            eventually("nothing is to be done", () -> stateOf(store, "b") == State.DONE);
-            cluster.stop("b");
-            eventually("it has not asked", () -> stateOf(store, "b") == State.REFUSED);
-            cluster.stop("c");
-            deleteAll(cluster.directoryOf("c"));
-            awaitLockedOut(cluster.start("c").replica());
-            assertThat(stateOf(store, "c")).isNotEqualTo(State.DONE);
-
-            cluster.start("b");
-
-            new TestClient().run(cluster, "SET k w");
-            eventually("it is replaced", () -> stateOf(store, "c") == State.DONE);
-            cluster.awaitEqualDigests();
-        }
-    }
-
     /** In the end nothing is left of the first three but what they wrote, and none of them comes back. */
     @Test
     void eachVoterIsReplacedInTurn() throws Exception {
@@ -560,7 +513,7 @@ final class LostDiskTest {
         }
     }
 
-    private static State stateOf(Store asked, String lost) {
+    static State stateOf(Store asked, String lost) {
         return asked.replace(lost, false).getFirst().state();
     }
 
