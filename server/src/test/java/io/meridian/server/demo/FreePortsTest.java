@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests and demos run side by side, and each takes its ports long before it listens on them. */
+final class FreePortsTest {
+    /** So many of 20,000, drawn twice by chance alone, would have about twelve in common. */
+    private static final int PORTS = 500;
+
+    @Test
+    void twoProcessesAreNeverGivenTheSamePort() throws Exception {
+        Process first = startTaker();
+        Process second = startTaker();
+        try {
+            assertThat(portsOf(first)).doesNotContainAnyElementsOf(portsOf(second));
+        } finally {
+            first.destroyForcibly().waitFor();
+            second.destroyForcibly().waitFor();
+        }
+    }
+
+    private static Process startTaker() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), Taker.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    private static List<String> portsOf(Process taker) {
+        List<String> ports = taker.inputReader().lines().limit(PORTS).toList();
+        assertThat(ports).hasSize(PORTS).doesNotHaveDuplicates();
+        return ports;
+    }
+
+    /** Prints the ports that it is given, and runs until its input ends. */
+    static final class Taker {
+        private Taker() {}
+
+        static void main() throws IOException {
+            for (int i = 0; i < PORTS; i++) {
+                System.out.println(FreePorts.next());
+            }
+            var _ = System.in.read();
+        }
+    }
+}
