@@ -490,7 +490,7 @@ final class AppliedState {
      *
      * @param index gives the applied index; asked between two entries, for the state that the digest is of
      * @param deadlineNanos until when, by {@link System#nanoTime}, it waits to begin
-     * @throws IllegalStateException with the reason: the wait is over, or the replica has stopped inside an entry
+     * @throws NoDigestException where the wait is over, or the replica has stopped inside an entry
      */
     Replica.Digest digest(LongSupplier index, long deadlineNanos) {
         SnapshotCursor cursor = null;
@@ -502,9 +502,9 @@ final class AppliedState {
                     cursor = state.beginSnapshot();
                     at = index.getAsLong();
                 } else if (failure != null && (isLoading || state.isInsideEntry())) {
-                    throw new IllegalStateException("the replica has stopped: " + failure);
+                    throw new NoDigestException("the replica has stopped: " + failure);
                 } else if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IllegalStateException("the replica is busy with a snapshot, an export or another digest");
+                    throw new NoDigestException("the replica is busy with a snapshot, an export or another digest");
                 }
             } finally {
                 lock.unlockWrite(stamp);
@@ -524,7 +524,7 @@ final class AppliedState {
             while (more) {
                 if (isLoading) {
                     // The walk would keep the state that was let go of to make room.
-                    throw new IllegalStateException("the replica receives a copy");
+                    throw new NoDigestException("the replica receives a copy");
                 }
                 more = read(_ -> all.take(SnapshotCursor.BLOCK_BYTES));
                 all.digest(sum);

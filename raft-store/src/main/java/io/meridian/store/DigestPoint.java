@@ -32,28 +32,19 @@ final class DigestPoint {
 
     private record Wanted(long momentMillis, long askedNanos, CompletableFuture<Replica.Digest> digest) {}
 
-    /** The reason why a replica tells no digest, in words for an operator. */
-    static final class NotTaken extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        NotTaken(String reason) {
-            super(reason, null, false, false);
-        }
-    }
-
     DigestPoint(AppliedState state) {
         this.state = state;
     }
 
     /**
-     * Asks for the digest; it may fail with {@link NotTaken}.
+     * Asks for the digest; it may fail with {@link NoDigestException}.
      *
      * @param momentMillis by the group's time
      */
     CompletableFuture<Replica.Digest> at(long momentMillis) {
         Wanted mine = new Wanted(momentMillis, System.nanoTime(), new CompletableFuture<>());
         if (!wanted.compareAndSet(null, mine)) {
-            return CompletableFuture.failedFuture(new NotTaken("another verification is under way"));
+            return CompletableFuture.failedFuture(new NoDigestException("another verification is under way"));
         }
         if (state.lastMillis() >= momentMillis) {
             giveUp(mine, "it was asked too late");
@@ -77,7 +68,7 @@ final class DigestPoint {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         while ((orderedSnapshots.get() > 0 || isSnapshotFirst.getAsBoolean()) && state.failure() == null) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IllegalStateException("the replica is busy with a snapshot");
+                throw new NoDigestException("the replica is busy with a snapshot or an export");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -123,7 +114,7 @@ final class DigestPoint {
         } catch (IllegalStateException busy) {
             open.digest()
                     .completeExceptionally(
-                            new NotTaken("it is saving a snapshot, exporting, or adding up another digest"));
+                            new NoDigestException("it is saving a snapshot, exporting, or adding up another digest"));
         } catch (RuntimeException | Error failed) { // Whatever it is, the applier goes on.
             open.digest().completeExceptionally(failed);
         }
@@ -159,7 +150,7 @@ final class DigestPoint {
 
     private void giveUp(Wanted open, String reason) {
         if (wanted.compareAndSet(open, null)) {
-            open.digest().completeExceptionally(new NotTaken(reason));
+            open.digest().completeExceptionally(new NoDigestException(reason));
         }
     }
 }

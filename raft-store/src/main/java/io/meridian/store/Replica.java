@@ -440,7 +440,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
         return digest(Duration.ofMinutes(1));
     }
 
-    /** Adds up the digest, waiting so long for a snapshot first; blocks and fails as {@link AppliedState#digest}. */
+    /** Adds up the digest on this thread; throws {@link NoDigestException} if stopped, or busy for too long. */
     public Digest digest(Duration patience) {
         // Raft's own entries count too: else a replica that came from a snapshot would tell another index.
         return digestPoint().now(this::appliedIndex, patience);
@@ -448,7 +448,7 @@ public final class Replica implements io.meridian.engine.entry.Replica {
 
     /** This replica, for making backups of it. */
     public ReplicaSource source() {
-        return new ReplicaSource(this, state, raft, folder, store.disk());
+        return new ReplicaSource(this, state, snapshots, raft, folder, store.disk());
     }
 
     /** Begins to walk a database as it is now; empty while an entry is applied, or the keys are walked already. */

@@ -37,13 +37,21 @@ public final class ReplicaSource implements Source {
 
     private final Replica replica;
     private final AppliedState state;
+    private final SnapshotSchedule snapshots;
     private final RaftMember raft;
     private final ReplicaFolder folder;
     private final DiskSpace disk;
 
-    ReplicaSource(Replica replica, AppliedState state, RaftMember raft, ReplicaFolder folder, DiskSpace disk) {
+    ReplicaSource(
+            Replica replica,
+            AppliedState state,
+            SnapshotSchedule snapshots,
+            RaftMember raft,
+            ReplicaFolder folder,
+            DiskSpace disk) {
         this.replica = replica;
         this.state = state;
+        this.snapshots = snapshots;
         this.raft = raft;
         this.folder = folder;
         this.disk = disk;
@@ -140,7 +148,7 @@ public final class ReplicaSource implements Source {
 
     private void saveSnapshot() throws IOException, InterruptedException {
         for (int tries = 0; tries < SNAPSHOT_TRIES; tries++) {
-            while (replica.digestPoint().isWanted() || state.read(GroupState::isWalked)) {
+            while (snapshots.isSaving() || replica.digestPoint().isWanted() || state.read(GroupState::isWalked)) {
                 pause();
             }
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
@@ -170,7 +178,12 @@ public final class ReplicaSource implements Source {
             // The snapshot may end with an entry of Raft's own, which the replica has not counted yet.
             return Math.max(snapshotIndex, appliedIndex());
         };
-        Replica.Digest digest = replica.digestPoint().now(index, DIGEST_PATIENCE);
+        Replica.Digest digest;
+        try {
+            digest = replica.digestPoint().now(index, DIGEST_PATIENCE);
+        } catch (NoDigestException none) { // As any failure of one group's backup: those of the others go on.
+            throw new IOException(none.getMessage(), none);
+        }
         long term = termAt(digest.index());
         if (term == 0) {
             throw new IOException("the log was cut while the digest was added up");

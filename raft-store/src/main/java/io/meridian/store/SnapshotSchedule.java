@@ -30,6 +30,9 @@ final class SnapshotSchedule {
      */
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** After a walk was refused, no digest begins for so long: its caller tries again far sooner. */
+    private static final long WALK_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final String group;
     private final SnapshotCadence cadence;
     private final ReplicaFolder folder;
@@ -49,6 +52,7 @@ final class SnapshotSchedule {
     private volatile long failedBytes;
     private volatile boolean lacksRoom;
     private volatile boolean waitsForDigest;
+    private volatile long walkRefusedNanos = System.nanoTime() - WALK_TURN_NANOS;
     // Bytes of log that the newest snapshot has as well: Raft keeps them until the next one, unless the disk needs the
     // room. Not known after a start.
     private volatile long keptBytes = Long.MAX_VALUE;
@@ -75,7 +79,11 @@ final class SnapshotSchedule {
         this.files = files;
         this.others = others;
         this.raft = raft;
-        applier.digestPoint().giveWayWhile(() -> waitsForDigest || isSaving.get());
+        applier.digestPoint().giveWayWhile(this::goesBeforeDigests);
+    }
+
+    private boolean goesBeforeDigests() {
+        return waitsForDigest || isSaving.get() || System.nanoTime() - walkRefusedNanos < WALK_TURN_NANOS;
     }
 
     /**
@@ -122,9 +130,15 @@ final class SnapshotSchedule {
         waitsForDigest = isWanted && isDigested;
     }
 
+    /** Whether a snapshot is under way: from before the state is walked until its files are in place. */
+    boolean isSaving() {
+        return isSaving.get();
+    }
+
     /** See {@link Replica#walk}. */
     Optional<DatabaseWalk> walk(int database) {
         if (isSaving.get() || applier.digestPoint().isWanted()) {
+            walkRefusedNanos = System.nanoTime();
             return Optional.empty();
         }
         Optional<DatabaseWalk> begun = state.beginWalk(database).map(cursor -> new DatabaseWalk(state, cursor));

@@ -83,9 +83,7 @@ public final class Verifier {
         return replica.digestPoint().at(momentMillis).handle((digest, failed) -> {
             if (failed != null) {
                 return problem(
-                        failed instanceof DigestPoint.NotTaken
-                                ? String.valueOf(failed.getMessage())
-                                : failed.toString());
+                        failed instanceof NoDigestException ? String.valueOf(failed.getMessage()) : failed.toString());
             }
             return DigestAnswer.newBuilder()
                     .setIndex(digest.index())

@@ -37,7 +37,7 @@ final class DigestTest {
             assertThat(TestClient.get(TestClient.submit(replica, poison))).isInstanceOf(Fate.Failed.class);
 
             assertThatThrownBy(replica::digest)
-                    .isInstanceOf(IllegalStateException.class)
+                    .isInstanceOf(NoDigestException.class)
                     .hasMessageContaining("could not be applied");
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             replica.snapshot(saved::complete);

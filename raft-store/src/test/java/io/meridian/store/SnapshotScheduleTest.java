@@ -3,16 +3,21 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.SnapshotCursor;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who waits for whom: snapshots, digests, and replicas that need the log. */
+/** Who waits for whom: snapshots, digests, exports, and replicas that need the log. */
 final class SnapshotScheduleTest {
     @TempDir
     Path directory;
@@ -55,6 +60,64 @@ final class SnapshotScheduleTest {
                 isOver.set(true);
                 asking.join();
             }
+        }
+    }
+
+    /** Two ask, so that there is no moment without a digest that is wanted. */
+    @Test
+    void oneDigestAfterTheOtherKeepsNoExportBack() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            cluster.startAll();
+            fill(cluster, 10);
+            Replica replica = cluster.leader();
+            AtomicBoolean isOver = new AtomicBoolean();
+            CountDownLatch bothAsk = new CountDownLatch(2);
+            Runnable asking = () -> {
+                bothAsk.countDown();
+                while (!isOver.get()) {
+                    replica.digest();
+                }
+            };
+            List<Thread> threads = List.of(
+                    Thread.ofPlatform().start(asking), Thread.ofPlatform().start(asking));
+            try {
+                bothAsk.await();
+                for (int i = 0; i < 3; i++) {
+                    eventually("a digest is wanted", replica.digestPoint()::isWanted);
+                    eventually("a walk begins", () -> {
+                        Optional<DatabaseWalk> walk = replica.walk(0);
+                        walk.ifPresent(DatabaseWalk::close);
+                        return walk.isPresent();
+                    });
+                }
+            } finally {
+                isOver.set(true);
+                for (Thread thread : threads) {
+                    thread.join();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aBackupWaitsForASnapshotThatHasNotBegunToWalkYet() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
+            cluster.startAll();
+            new TestClient().run(cluster, "SET k v");
+            Replica replica = cluster.leader();
+            CountDownLatch isHeld = new CountDownLatch(1);
+            var _ = replica.whenChanged(0, 0, Bytes.of("k"), () -> {
+                isHeld.countDown();
+                // An applier that is busy for longer than all tries of a backup take.
+                LockSupport.parkNanos(1_500_000_000);
+            });
+            var _ = new TestClient().send(replica, "SET k w");
+            isHeld.await();
+            replica.snapshot(_ -> {});
+
+            assertThatNoException()
+                    .isThrownBy(() -> replica.source().save().snapshot().close());
         }
     }
 

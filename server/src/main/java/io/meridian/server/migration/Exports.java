@@ -328,7 +328,8 @@ public final class Exports implements AutoCloseable {
                 }
                 pause();
             }
-            throw notFetched();
+            throw new IllegalStateException(
+                    "this node was busy with a snapshot, a digest or another export for " + FETCH_SECONDS + " s");
         }
 
         private void offer(Outcome piece) {

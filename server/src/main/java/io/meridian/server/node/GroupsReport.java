@@ -3,6 +3,7 @@ package io.meridian.server.node;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
+import io.meridian.store.NoDigestException;
 import io.meridian.store.NodeCalendar;
 import io.meridian.store.Replica;
 import io.meridian.store.ReplicaStatus;
@@ -90,7 +91,7 @@ final class GroupsReport {
                     Reply.Bulk.of(replica.group()),
                     new Reply.Int(digest.index()),
                     Reply.Bulk.of(digest.value().toString())));
-        } catch (IllegalStateException notTaken) {
+        } catch (NoDigestException notTaken) {
             return new Reply.Array(List.of(
                     Reply.Bulk.of(replica.group()),
                     new Reply.Int(replica.appliedIndex()),
