@@ -4,7 +4,6 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.topology.GroupId;
 import java.util.Collection;
@@ -29,8 +28,12 @@ public final class Errands {
     private long sequence;
     private int attempt;
 
-    /** A command's reply, and the entry that shows it. */
-    public record Done(Reply reply, Layout.Fence entry) {}
+    /**
+     * A command's reply, and the entry that shows it.
+     *
+     * @param epoch the group's when the command was sent: in a later one the entry may be lost, and its index another's
+     */
+    public record Done(Reply reply, Layout.Fence entry, long epoch) {}
 
     Errands(Router router, long origin) {
         this.router = router;
@@ -64,21 +67,25 @@ public final class Errands {
         }
     }
 
-    /** Whether this node's replica comes to serve with an entry before a request would time out. */
-    public boolean awaitAppliedHere(Layout.Fence entry) throws InterruptedException {
-        GroupRoute route = router.findRoute(entry.group()).orElse(null);
+    /**
+     * Whether this node's replica comes to serve with a command's entry before a request would time out; false where
+     * the group has been failed over since.
+     */
+    public boolean awaitAppliedHere(Done done) throws InterruptedException {
+        long index = done.entry().index();
+        GroupRoute route = router.findRoute(done.entry().group()).orElse(null);
         if (route == null) {
             return false;
         }
-        Replica replica = route.replica();
         CountDownLatch told = new CountDownLatch(1);
-        Runnable forget = replica.whenApplied(entry.index(), router.requestTimeoutMillis(), _ -> told.countDown());
+        Runnable forget = route.replica().whenApplied(index, router.requestTimeoutMillis(), _ -> told.countDown());
         try {
             var _ = told.await(router.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
         } finally {
             forget.run();
         }
-        return route.servesHere() && replica.appliedIndex() >= entry.index();
+        // The epoch last: a fail-over may come between two of these.
+        return route.servesHere() && route.hasApplied(index) && route.epoch() == done.epoch();
     }
 
     /**
@@ -107,6 +114,7 @@ public final class Errands {
 
     private static final class Answer extends OwnBundle {
         private final GroupRoute route;
+        private final long epoch;
         final CountDownLatch ended = new CountDownLatch(1);
         volatile @Nullable Done done;
         volatile String reason = "its leader does not answer";
@@ -114,11 +122,12 @@ public final class Errands {
         Answer(GroupRoute route) {
             super(route);
             this.route = route;
+            this.epoch = route.epoch();
         }
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
-            done = new Done(replies[0], new Layout.Fence(route.name(), incarnation, index));
+            done = new Done(replies[0], new Layout.Fence(route.name(), incarnation, index), epoch);
             ended.countDown();
         }
 

@@ -57,6 +57,7 @@ final class GroupRoute {
         boolean isFailedOver = now.lineage().getEpoch().getNumber() != epoch();
         if (isFailedOver) {
             watches.clear();
+            missed = 0;
         }
         if (isFailedOver || !now.voters().equals(group.voters())) {
             hint = "";
@@ -233,9 +234,13 @@ final class GroupRoute {
      * Whether the client of a write may be answered: this node's replica shows the entry, which the leader has applied,
      * or is known to be behind by more than somebody should wait for.
      *
+     * @param epoch in which the write was sent. After a fail-over its entry may be lost, and is not waited for
      * @param later runs otherwise, on any thread, once it does, or after that patience; it must not take long
      */
-    boolean isShown(long incarnation, long index, long patienceMillis, Runnable later) {
+    boolean isShown(long epoch, long incarnation, long index, long patienceMillis, Runnable later) {
+        if (epoch != epoch()) {
+            return true;
+        }
         Replica own = replica;
         long applied = own.appliedIndex();
         long floor = own.floorOf(incarnation, index);
@@ -247,11 +252,17 @@ final class GroupRoute {
             return true;
         }
         var _ = own.whenApplied(floor, patienceMillis, isShown -> {
-            if (!isShown && floor > missed) {
-                missed = floor;
+            if (!isShown) {
+                miss(epoch, floor);
             }
             later.run();
         });
         return false;
+    }
+
+    private synchronized void miss(long epoch, long index) {
+        if (epoch == epoch() && index > missed) {
+            missed = index;
+        }
     }
 }

@@ -360,6 +360,7 @@ final class Outbox {
         if (flight.sentTo.equals(router.self())
                 || flight.bundle.writes() == 0
                 || route.isShown(
+                        flight.bundle.epoch(),
                         incarnation,
                         index,
                         router.patienceMillis(),

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.testing.Bundles;
+import io.meridian.proto.TopologyRecord;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.LoneNode;
 import io.meridian.router.testing.ManualTime;
@@ -32,7 +33,8 @@ abstract class BesideHome {
     boolean takesWrites;
     final List<String> asked = new ArrayList<>();
     final List<String> replies = new ArrayList<>();
-    final RouterSession session = open();
+    final Router router = newRouter();
+    final RouterSession session = router.lane(time.loop()).open(Frontend.RESP, new SilentConnection());
 
     record Asked(String node, Peers.ForwardedRead read, Replica.ReadCompletion completion) {
         void answer(String value, long index) {
@@ -45,15 +47,14 @@ abstract class BesideHome {
         }
     }
 
-    RouterSession open() {
-        Router router = Routers.of(
+    private Router newRouter() {
+        return Routers.of(
                 new Router.Settings("here", TIMEOUT_MILLIS, PATIENCE_MILLIS, 1024, 1 << 20, 1 << 24),
                 topology(),
                 replica,
                 new Home(),
                 time,
                 new AtomicLong(1)::getAndIncrement);
-        return router.lane(time.loop()).open(Frontend.RESP, new SilentConnection());
     }
 
     /** The node is in the home region, unless a test says otherwise. */
@@ -120,6 +121,15 @@ abstract class BesideHome {
                 throw new AssertionError(reason);
             }
         });
+    }
+
+    /** The node hears of a fail-over, and its replica goes on in the new epoch. */
+    void failOver(long epoch) {
+        TopologyRecord.Builder next = topology().record().toBuilder();
+        next.getGroupsBuilder(0).getLineageBuilder().getEpochBuilder().setNumber(epoch);
+        GroupRoute route = session.home();
+        route.group(new Topology(next.build()).findGroup(route.id()).orElseThrow());
+        replica.epoch(epoch);
     }
 
     void saw(long index) {

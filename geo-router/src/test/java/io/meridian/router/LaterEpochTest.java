@@ -3,7 +3,10 @@ package io.meridian.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Reply;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.TopologyRecord;
+import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.Topologies;
 import io.meridian.router.topology.Consistency;
 import io.meridian.router.topology.Topology;
@@ -81,6 +84,20 @@ class LaterEpochTest extends BesideHome {
         replica.epoch(EPOCH);
         time.pass(TIMEOUT_MILLIS / 2);
         assertThat(replies).singleElement().asString().contains("OK");
+    }
+
+    /** A move would open the new group, though the old one has lost the step by which it gave the keys away. */
+    @Test
+    void anErrandOfAnEarlierEpochIsNotTakenForApplied() throws InterruptedException {
+        replica.epoch(EPOCH);
+        apply(5);
+        Layout.Fence entry = new Layout.Fence("us/0", EngineReplica.INCARNATION, 3);
+        Errands errands = router.errands();
+
+        assertThat(errands.awaitAppliedHere(new Errands.Done(Reply.OK, entry, EPOCH)))
+                .isTrue();
+        assertThat(errands.awaitAppliedHere(new Errands.Done(Reply.OK, entry, 0)))
+                .isFalse();
     }
 
     @Test

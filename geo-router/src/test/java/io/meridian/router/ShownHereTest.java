@@ -64,6 +64,36 @@ class ShownHereTest extends BesideHome {
         assertThat(replies).as("it has caught up").hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeIsNotBehindForAnEntryThatAFailOverHasLost(boolean isGivenUpBefore) {
+        set(100);
+        if (isGivenUpBefore) {
+            replica.giveUpWaitingFor(PATIENCE_MILLIS);
+            time.settle();
+        }
+        failOver(9);
+        replica.giveUpWaitingFor(PATIENCE_MILLIS);
+        time.settle();
+        assertThat(replies).hasSize(1);
+
+        set(4);
+
+        assertThat(replies).as("the second waits until this node shows it").hasSize(1);
+    }
+
+    @Test
+    void anOldLeadersAnswerThatComesAfterAFailOverIsNotWaitedFor() {
+        assertThat(send("SET k v")).isTrue();
+        time.settle();
+        failOver(9);
+
+        written.getLast().applied(new Reply[] {Reply.OK}, EngineReplica.INCARNATION, 100, false);
+        time.settle();
+
+        assertThat(replies).hasSize(1);
+    }
+
     @Test
     void aNodeThatShowsNothingYetHoldsUpNoAnswer() {
         replica.serve(false);

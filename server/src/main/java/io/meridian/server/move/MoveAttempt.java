@@ -95,7 +95,7 @@ final class MoveAttempt {
         moves.progress("removes what earlier moves have left", 0, 0);
         ofSource.sweep();
         ofTarget.sweep();
-        awaitHere(ofSource.entry());
+        ofSource.awaitHere();
         DepartingKeys keys = source.departing();
         long total = keys.memoryBytes(move.getDatabase());
         // How much a prefix has shows only while it is copied.
@@ -213,7 +213,10 @@ final class MoveAttempt {
         moves.hold(move, from, nodes);
         ofSource.take(Step.LEAVE, to);
         long leftMicros = source.calendarMicros();
-        awaitHere(ofSource.entry());
+        ofSource.awaitHere();
+        if (!source.isLive()) { // Another replica has applied the step then, and the copy is made of this one.
+            throw Setback.passing("this node has given up its replica of group " + move.getSource());
+        }
         // Again, now that the source takes no more writes to these keys: its level may have risen meanwhile.
         requireLevel(source, target);
         lastRoundNanos = OptionalLong.of(System.nanoTime());
@@ -229,12 +232,6 @@ final class MoveAttempt {
                 copy.keys(),
                 millisSince(begun));
         return opened;
-    }
-
-    private void awaitHere(Layout.Fence entry) throws InterruptedException {
-        if (!errands.awaitAppliedHere(entry)) {
-            throw Setback.passing("this node's replica of group " + entry.group() + " does not catch up");
-        }
     }
 
     /**

@@ -23,7 +23,7 @@ final class Steps {
     private final String group;
     private final int database;
     private @Nullable Residence residence;
-    private Layout.@Nullable Fence entry;
+    private Errands.@Nullable Done last;
 
     Steps(Errands errands, String group, int database) {
         this.errands = errands;
@@ -38,7 +38,15 @@ final class Steps {
 
     /** That of the last step. */
     Layout.Fence entry() {
-        return Objects.requireNonNull(entry);
+        return Objects.requireNonNull(last).entry();
+    }
+
+    /** Waits until this node's replica has applied the last step. */
+    void awaitHere() throws InterruptedException {
+        if (!errands.awaitAppliedHere(Objects.requireNonNull(last))) {
+            throw Setback.passing(
+                    "this node's replica of group " + group + " does not catch up, or the group has been failed over");
+        }
     }
 
     /** Takes a step that is refused where another mover has taken one since the last of these. */
@@ -70,6 +78,6 @@ final class Steps {
             throw done.reply().equals(MoveSteps.OVERTAKEN) ? Setback.passing(reason) : Setback.lasting(reason);
         }
         residence = Residence.decoded(encoded);
-        entry = done.entry();
+        last = done;
     }
 }
