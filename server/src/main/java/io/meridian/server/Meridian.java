@@ -5,6 +5,9 @@ import io.meridian.server.cli.AdminCommand;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -30,9 +33,22 @@ public final class Meridian implements Runnable {
 
     /** Runs a command, and ends the process with what it returns. */
     public static void main(String[] args) {
+        Optional<ServerCommand> usual = ServerCommand.usual(args);
+        if (usual.isPresent()) {
+            System.exit(run(usual.get(), new PrintWriter(System.err, true, Charset.defaultCharset())));
+        }
         // Picocli reads all options of all commands that it is given, and a node that starts should not wait for that.
         boolean isNode = args.length > 0 && args[0].equals("server");
         System.exit((isNode ? commandLine(ServerCommand.class) : commandLine()).execute(args));
+    }
+
+    /** Runs a command whose options are already known, and returns its exit code. */
+    static int run(Callable<Integer> command, PrintWriter err) {
+        try {
+            return command.call();
+        } catch (Exception failure) {
+            return report(failure, err);
+        }
     }
 
     static CommandLine commandLine() {
@@ -53,17 +69,20 @@ public final class Meridian implements Runnable {
             line.addSubcommand(command);
         }
         line.setParameterExceptionHandler((refused, _) -> refuse(refused));
-        line.setExecutionExceptionHandler((exception, failed, _) -> {
-            PrintWriter err = failed.getErr();
-            if (exception instanceof StartException refused) {
-                err.println("meridian: " + refused.getMessage());
-                return refused.exitCode();
-            }
-            err.println("meridian: a fault of the program itself: " + exception);
-            exception.printStackTrace(err);
-            return ExitCode.SOFTWARE;
-        });
+        line.setExecutionExceptionHandler((failure, failed, _) -> report(failure, failed.getErr()));
         return line;
+    }
+
+    /** Says why a command has failed, and returns the exit code for that. */
+    private static int report(Exception failure, PrintWriter err) {
+        if (failure instanceof StartException refused) {
+            err.println("meridian: " + refused.getMessage());
+            return refused.exitCode();
+        }
+        err.println("meridian: a fault of the program itself: " + failure);
+        failure.printStackTrace(err);
+        err.flush();
+        return ExitCode.SOFTWARE;
     }
 
     /** Says what is wrong with a command line, but does not list everything that could be right. */

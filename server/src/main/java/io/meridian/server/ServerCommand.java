@@ -11,7 +11,10 @@ import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
 import io.meridian.server.node.StartException;
 import io.meridian.server.node.Version;
+import java.io.File;
+import java.nio.file.Path;
 import java.security.Security;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -38,6 +41,26 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(names = "--dry-run", hidden = true, description = "Only say what is wrong with the configuration")
     private boolean dryRun;
+
+    /**
+     * The command for {@code server --config FILE}, as services and containers start a node; empty for all other
+     * words, and where there is no such file.
+     *
+     * <p>These words need no parser. Picocli's classes are in a format too old for the JVM's ahead-of-time cache, and
+     * loading them takes a quarter of the time until a node listens.
+     */
+    static Optional<ServerCommand> usual(String... words) {
+        boolean isUsual = words.length == 3
+                && words[0].equals("server")
+                && words[1].equals("--config")
+                && new File(words[2]).isFile();
+        if (!isUsual) {
+            return Optional.empty();
+        }
+        ServerCommand command = new ServerCommand();
+        command.option = ConfigOption.of(Path.of(words[2]));
+        return Optional.of(command);
+    }
 
     @Override
     public Integer call() throws StartException, InterruptedException {

@@ -132,6 +132,22 @@ final class LauncherIT {
         }
     }
 
+    @Test
+    void theUsualStartDoesNotLoadTheParserOfCommandLines() throws Exception {
+        Path loaded = folder.resolve("classes.log");
+        Path config = Files.writeString(folder.resolve("node.yaml"), Configs.alone("us-1", folder.resolve("data")));
+
+        try (ServerProcess server = ServerProcess.start(
+                List.of(LAUNCHER.toString(), "server", "--config", config.toString()),
+                Map.of("MERIDIAN_JAVA_OPTS", "-Xlog:class+load:file=" + loaded))) {
+            assertThat(server.awaitLine(line -> line.contains(" has started"))).isNotEmpty();
+        }
+
+        assertThat(Files.readString(loaded))
+                .contains(ServerCommand.class.getName())
+                .doesNotContain(" picocli.CommandLine$Model$CommandSpec ");
+    }
+
     /** What a node unpacks there stays when it is killed. */
     @Test
     void aNodePutsNothingIntoTheFolderForTemporaryFiles() throws Exception {

@@ -166,6 +166,28 @@ final class MeridianTest {
         assertThat(err.toString()).contains("none: cannot be read: there is no such file");
     }
 
+    @Test
+    void theUsualStartRefusesABadConfigurationInTheSameWords() throws IOException {
+        Files.writeString(file, "limit: {}\n");
+        StringWriter said = new StringWriter();
+
+        ServerCommand usual =
+                ServerCommand.usual("server", "--config", file.toString()).orElseThrow();
+
+        assertThat(Meridian.run(usual, new PrintWriter(said, true))).isEqualTo(ExitCode.CONFIG);
+        assertThat(run("server", "--config", file.toString())).isEqualTo(ExitCode.CONFIG);
+        assertThat(said.toString()).contains("unknown setting 'limit'").isEqualTo(err.toString());
+    }
+
+    @Test
+    void allOtherWordsAreLeftToTheParser() {
+        assertThat(ServerCommand.usual("server")).isEmpty();
+        assertThat(ServerCommand.usual("server", "--config", "--help")).isEmpty();
+        assertThat(ServerCommand.usual("server", "--config", file.toString(), "--dry-run"))
+                .isEmpty();
+        assertThat(ServerCommand.usual("certs", "--config", file.toString())).isEmpty();
+    }
+
     /** The launcher uses it to check the arguments before it begins a rehearsal. */
     @Test
     void aDryRunSaysWhatIsWrongAndStartsNothing() throws IOException {

@@ -52,7 +52,7 @@ final class AdminEndpoints {
     CompletionStage<Answer> answer(HttpMethod method, String uri, Caller caller) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
-            String name = query.path().replaceFirst("^/", "");
+            String name = query.path().startsWith("/") ? query.path().substring(1) : query.path();
             if (method.equals(HttpMethod.POST) && !PAGES.contains(query.path())) {
                 return obey(name, query.parameters(), caller);
             }

@@ -12,6 +12,7 @@ import io.meridian.server.node.StartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,8 +29,16 @@ public final class ConfigOption {
                     + " MERIDIAN_* variables override it, and MERIDIAN_CONFIG names it when this option does not.")
     private @Nullable Path file;
 
+    // Set by picocli, without which the file is never missing.
     @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec = CommandSpec.create(); // picocli puts the real one here
+    private @Nullable CommandSpec spec;
+
+    /** The option with this file, for a command that is made without picocli. */
+    public static ConfigOption of(Path file) {
+        ConfigOption option = new ConfigOption();
+        option.file = file;
+        return option;
+    }
 
     /** Loads the configuration; the exception's message tells every problem, one a line. */
     public ConfigLoader.Loaded load() throws StartException {
@@ -93,7 +102,8 @@ public final class ConfigOption {
     public Path file() {
         if (file == null) {
             // Checked here, after picocli has complained of a misspelt option.
-            throw new ParameterException(spec.commandLine(), "Missing required option: '--config=FILE'");
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "Missing required option: '--config=FILE'");
         }
         return file;
     }

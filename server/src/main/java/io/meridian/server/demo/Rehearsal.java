@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.router.topology.HostPort;
 import io.meridian.server.demo.DemoCluster.Member;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -24,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * recording (JEP 483, 514).
  *
  * <p>Clients connect to all nodes, so to leaders, followers and learners, and use single commands, pipelines, each
- * level, and REST.
+ * level, and REST; a probe asks an admin port.
  */
 public final class Rehearsal {
     private static final List<String> LEVELS = List.of("eventual", "session", "linearizable");
@@ -49,6 +50,7 @@ public final class Rehearsal {
     /** Works until the time is up; throws when a client met an error. */
     public void run() throws IOException, InterruptedException {
         fill(cluster.members().getFirst().resp());
+        probe(cluster.members().getFirst().admin());
         endNanos = System.nanoTime() + seconds * 1_000_000_000L;
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<?>> clients = new ArrayList<>();
@@ -100,6 +102,14 @@ public final class Rehearsal {
                     client.reply();
                 }
             }
+        }
+    }
+
+    /** Asks what an orchestrator asks of a node from its first moment on. */
+    private static void probe(HostPort admin) throws IOException {
+        try (Socket socket = new Socket(admin.host(), admin.port())) {
+            InputStream in = new BufferedInputStream(socket.getInputStream());
+            exchange(socket, in, "GET /livez", "");
         }
     }
 
