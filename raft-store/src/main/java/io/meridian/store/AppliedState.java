@@ -451,14 +451,11 @@ final class AppliedState {
         return ThreadLocalRandom.current().nextLong();
     }
 
-    /**
-     * Begins a snapshot of the state as it is now; throws IllegalStateException within an entry, and while another is
-     * not closed.
-     */
-    SnapshotCursor beginSnapshot() {
+    /** Begins a snapshot of the state as it is now; empty within an entry, and while another is not closed. */
+    Optional<SnapshotCursor> beginSnapshot() {
         long stamp = lockExclusively();
         try {
-            return state.beginSnapshot();
+            return state.canBeginSnapshot() ? Optional.of(state.beginSnapshot()) : Optional.empty();
         } finally {
             lock.unlockWrite(stamp);
         }

@@ -258,13 +258,14 @@ final class Applier extends StateMachineAdapter {
         };
         SnapshotCursor cursor;
         try {
-            cursor = state.beginSnapshot();
-        } catch (IllegalStateException busy) {
-            saved.run(new Status(RaftError.ECANCELED, "%s", String.valueOf(busy.getMessage())));
-            return;
+            cursor = state.beginSnapshot().orElse(null);
         } catch (Throwable failed) { // Whatever it is, JRaft must hear of it: it begins no other snapshot before.
             LOG.warn("group {} cannot begin a snapshot", group, failed);
             saved.run(new Status(RaftError.ECANCELED, "%s", failed.toString()));
+            return;
+        }
+        if (cursor == null) {
+            saved.run(new Status(RaftError.EBUSY, "%s", "a digest or an export walks the state"));
             return;
         }
         snapshots.save(state, cursor, writer, saved);

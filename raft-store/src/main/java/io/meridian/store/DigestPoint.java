@@ -107,14 +107,12 @@ final class DigestPoint {
     private boolean begin(Wanted open, long index) {
         SnapshotCursor cursor = null;
         try {
-            SnapshotCursor begun = state.beginSnapshot();
+            SnapshotCursor begun = state.beginSnapshot()
+                    .orElseThrow(() ->
+                            new NoDigestException("it is saving a snapshot, exporting, or adding up another digest"));
             cursor = begun;
             Thread.ofPlatform().daemon().name("meridian-store-digest").start(() -> addUp(open, begun, index));
             return true;
-        } catch (IllegalStateException busy) {
-            open.digest()
-                    .completeExceptionally(
-                            new NoDigestException("it is saving a snapshot, exporting, or adding up another digest"));
         } catch (RuntimeException | Error failed) { // Whatever it is, the applier goes on.
             open.digest().completeExceptionally(failed);
         }

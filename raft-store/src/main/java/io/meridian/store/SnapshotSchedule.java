@@ -246,9 +246,14 @@ final class SnapshotSchedule {
             failedBytes = memoryBytes;
             LOG.warn("group {} has no new snapshot: {}", group, status.getErrorMsg());
         }
-        hasFailed = !status.isOk();
+        hasFailed = isLikelyToFailAgain(status);
         isSaving.set(false);
         whenDone.accept(status.isOk());
+    }
+
+    /** Not a snapshot that has only met a digest, an export or a full pool of threads: that may be tried again soon. */
+    static boolean isLikelyToFailAgain(Status ended) {
+        return !ended.isOk() && ended.getRaftError() != RaftError.EBUSY;
     }
 
     /** Whether there is room for the last state and all writes since, though much of that may be gone again. */

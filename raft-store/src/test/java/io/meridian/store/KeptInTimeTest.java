@@ -123,7 +123,7 @@ final class KeptInTimeTest {
         pass(2_000);
         Thread applier = Thread.ofPlatform().daemon().unstarted(() -> {
             switch (what) {
-                case "begins a snapshot" -> state.close(state.beginSnapshot());
+                case "begins a snapshot" -> state.close(state.beginSnapshot().orElseThrow());
                 case "loads one" -> state.replace(GroupState.begun(AllCommands.TABLE, 1, 1), 2);
                 default -> state.letGo();
             }

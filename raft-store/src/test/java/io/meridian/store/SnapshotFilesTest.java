@@ -47,6 +47,20 @@ final class SnapshotFilesTest {
     }
 
     @Test
+    void aSnapshotThatMeetsAnotherWalkIsNotPutOffAsOneThatFailed() throws IOException {
+        AloneApplier alone = new AloneApplier(directory);
+        List<Status> told = new ArrayList<>();
+
+        var walking = alone.state.beginSnapshot().orElseThrow();
+        alone.applier.onSnapshotSave(new Writer(directory, null), told::add);
+        alone.state.close(walking);
+        alone.applier.onSnapshotSave(new Writer(directory, new OutOfMemoryError("test")), told::add);
+
+        assertThat(told).noneMatch(Status::isOk);
+        assertThat(told).map(SnapshotSchedule::isLikelyToFailAgain).containsExactly(false, true);
+    }
+
+    @Test
     void anErrorWhileWritingIsToldAndTheNextSnapshotIsWritten() throws IOException {
         AloneApplier alone = new AloneApplier(directory);
         List<Status> told = new ArrayList<>();

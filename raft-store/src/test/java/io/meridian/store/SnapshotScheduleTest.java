@@ -25,7 +25,7 @@ final class SnapshotScheduleTest {
     @Test
     void aDigestIsAnsweredWhileASnapshotWaitsForADiskThatHangs() throws Exception {
         AppliedState state = new AloneApplier(directory).state;
-        SnapshotCursor hanging = state.beginSnapshot();
+        SnapshotCursor hanging = state.beginSnapshot().orElseThrow();
         try {
             assertThatThrownBy(() -> state.digest(() -> 0, System.nanoTime()))
                     .hasMessageContaining("busy with a snapshot");
