@@ -5,7 +5,6 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.keyspace.Layout;
-import io.meridian.router.topology.GroupId;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,12 +27,8 @@ public final class Errands {
     private long sequence;
     private int attempt;
 
-    /**
-     * A command's reply, and the entry that shows it.
-     *
-     * @param epoch the group's when the command was sent: in a later one the entry may be lost, and its index another's
-     */
-    public record Done(Reply reply, Layout.Fence entry, long epoch) {}
+    /** A command's reply, and the entry that shows it, with the epoch in which the command was sent. */
+    public record Done(Reply reply, Layout.Fence entry) {}
 
     Errands(Router router, long origin) {
         this.router = router;
@@ -85,17 +80,20 @@ public final class Errands {
             forget.run();
         }
         // The epoch last: a fail-over may come between two of these.
-        return route.servesHere() && route.hasApplied(index) && route.epoch() == done.epoch();
+        return route.servesHere()
+                && route.hasApplied(index)
+                && route.epoch() == done.entry().epoch();
     }
 
     /**
-     * Asks some nodes whether they have applied an entry, and gives those that say so before a request would time out.
+     * Asks some nodes whether they have applied an entry, or all that a fail-over has kept before it, and gives those
+     * that say so before a request would time out.
      */
-    public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence entry) throws InterruptedException {
+    public Set<String> awaitApplied(Collection<String> nodes, Layout.Fence written) throws InterruptedException {
         Set<String> arrived = ConcurrentHashMap.newKeySet();
-        long epoch = Router.epochOf(GroupId.parse(entry.group()), router.topology());
+        Layout.Fence entry = router.topology().surviving(written);
         Peers.AwaitedEntry awaited =
-                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), epoch, entry.index(), false);
+                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), entry.epoch(), entry.index(), false);
         CountDownLatch left = new CountDownLatch(nodes.size());
         for (String node : nodes) {
             router.peers()
@@ -127,7 +125,7 @@ public final class Errands {
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isRepetition) {
-            done = new Done(replies[0], new Layout.Fence(route.name(), incarnation, index), epoch);
+            done = new Done(replies[0], new Layout.Fence(route.name(), incarnation, index, epoch));
             ended.countDown();
         }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Keeps messages in their order across moves: those of a database's new group wait until this node has handed on the
@@ -29,6 +30,7 @@ final class MessageGate {
     private static final int BYTES_BESIDE = 128;
 
     private final Function<String, Optional<Replica>> replicas;
+    private final UnaryOperator<Layout.Fence> surviving;
     private final Consumer<List<Effect>> listeners;
     private final IntConsumer missed;
     private final long patienceMillis;
@@ -58,15 +60,18 @@ final class MessageGate {
 
     /**
      * @param replicas this node's, by group
+     * @param surviving gives what fail-overs have left of a fence
      * @param missed told of a database whose messages are dropped, because an old group takes longer than the
      *     patience, or they are too many
      */
     MessageGate(
             Function<String, Optional<Replica>> replicas,
+            UnaryOperator<Layout.Fence> surviving,
             Consumer<List<Effect>> listeners,
             IntConsumer missed,
             long patienceMillis) {
         this.replicas = replicas;
+        this.surviving = surviving;
         this.listeners = listeners;
         this.missed = missed;
         this.patienceMillis = patienceMillis;
@@ -111,8 +116,9 @@ final class MessageGate {
             return false;
         }
         // A replica shows an entry's index before it tells the effects, and the fence's entry may have messages too.
+        long index = surviving.apply(fence).index();
         boolean isLate = replicas.apply(group)
-                .filter(replica -> replica.floorOf(fence.incarnation(), fence.index()) >= replica.visibleIndex())
+                .filter(replica -> replica.floorOf(fence.incarnation(), index) >= replica.visibleIndex())
                 .isPresent();
         if (!isLate) {
             overtaken.remove(origin, fence);
@@ -124,14 +130,19 @@ final class MessageGate {
         overtaken.merge(
                 new Origin(database, fence.group()),
                 fence,
-                (one, other) -> one.incarnation() == other.incarnation() && one.index() > other.index() ? one : other);
+                (one, other) -> isBeyond(surviving.apply(one), surviving.apply(other)) ? one : other);
+    }
+
+    private static boolean isBeyond(Layout.Fence one, Layout.Fence other) {
+        return one.incarnation() == other.incarnation() && one.index() > other.index();
     }
 
     private boolean holds(Message message, Residence residence, List<Runnable> waits) {
         int database = message.database();
         Layout layout = residence.layout();
         if (!layout.equals(lookedAt.put(new Origin(database, residence.group()), layout))) {
-            layout.fencesBefore(residence.group()).forEach(fence -> await(database, residence, fence, waits));
+            layout.fencesBefore(residence.group())
+                    .forEach(fence -> await(database, residence, surviving.apply(fence), waits));
         }
         List<Held> all = held.get(database);
         if (all == null

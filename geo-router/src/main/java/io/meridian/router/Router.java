@@ -9,6 +9,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.value.StringValue;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.topology.Database;
@@ -316,11 +317,17 @@ public final class Router {
             }
         }
         for (Database database : credentials.catalog().databases()) {
-            if (layouts.now(database.id()).groups().stream()
+            Layout layout = layouts.now(database.id());
+            if (layout.groups().stream()
                     .map(GroupId::parse)
                     .anyMatch(group -> epochOf(group, now) > epochOf(group, before))) {
                 // What they were told, and what they keep in caches, may be lost; and other entries get those indexes.
                 layouts.forget(database.id(), now);
+                sessions.disconnect(database.id());
+            } else if (layout.fences().stream()
+                    .anyMatch(fence -> now.surviving(fence).index()
+                            < before.surviving(fence).index())) {
+                // A group that had the keys earlier has lost its fence, which the sessions have in their tokens.
                 sessions.disconnect(database.id());
             }
         }

@@ -41,6 +41,7 @@ final class Routes {
         this.lanes = lanes;
         this.gate = new MessageGate(
                 name -> find(name).map(GroupRoute::replica),
+                fence -> router.topology().surviving(fence),
                 effects -> lanes.forEach(lane -> lane.listeners().take(effects)),
                 database -> lanes.forEach(lane -> lane.listeners().missedMessages(database)),
                 router.requestTimeoutMillis());

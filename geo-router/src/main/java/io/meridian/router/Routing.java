@@ -14,6 +14,7 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.command.Spread;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.Layout;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -170,6 +171,11 @@ final class Routing {
         newest().routes().reversed().forEach(route -> route.replica().read(session.databaseId(), 0, query.answering()));
     }
 
+    /** The fences of a layout, as far as fail-overs have kept them. */
+    List<Layout.Fence> fencesOf(Layout layout) {
+        return layout.fences().stream().map(router.topology()::surviving).toList();
+    }
+
     private void adopt(RoutedLayout now) {
         homes = now;
         plain = now.isSplit() || now.isHeld() ? null : now;
@@ -177,7 +183,7 @@ final class Routing {
             use(now.main());
         }
         // With these in its token, a node that has not heard of the move yet cannot show the session what was before.
-        for (Layout.Fence fence : now.layout().fences()) {
+        for (Layout.Fence fence : fencesOf(now.layout())) {
             router.findRoute(fence.group())
                     .filter(route -> route.replica().isOf(fence.incarnation()))
                     .ifPresent(route -> session.promises().floors().raise(route, fence.incarnation(), fence.index()));

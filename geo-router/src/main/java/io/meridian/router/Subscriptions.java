@@ -77,7 +77,7 @@ final class Subscriptions implements Session.Subscribing {
     boolean mayHaveMissed(GroupRoute route, long appliedBefore) {
         Layout layout = session.routing().newest().layout();
         return layout.has(route.name())
-                || layout.fences().stream()
+                || session.routing().fencesOf(layout).stream()
                         .anyMatch(fence -> fence.group().equals(route.name())
                                 && route.replica().floorOf(fence.incarnation(), fence.index()) > appliedBefore);
     }

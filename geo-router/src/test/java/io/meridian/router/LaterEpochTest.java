@@ -91,12 +91,13 @@ class LaterEpochTest extends BesideHome {
     void anErrandOfAnEarlierEpochIsNotTakenForApplied() throws InterruptedException {
         replica.epoch(EPOCH);
         apply(5);
-        Layout.Fence entry = new Layout.Fence("us/0", EngineReplica.INCARNATION, 3);
         Errands errands = router.errands();
 
-        assertThat(errands.awaitAppliedHere(new Errands.Done(Reply.OK, entry, EPOCH)))
+        assertThat(errands.awaitAppliedHere(
+                        new Errands.Done(Reply.OK, new Layout.Fence("us/0", EngineReplica.INCARNATION, 3, EPOCH))))
                 .isTrue();
-        assertThat(errands.awaitAppliedHere(new Errands.Done(Reply.OK, entry, 0)))
+        assertThat(errands.awaitAppliedHere(
+                        new Errands.Done(Reply.OK, new Layout.Fence("us/0", EngineReplica.INCARNATION, 3, 0))))
                 .isFalse();
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -35,14 +36,14 @@ final class MessageGateTest {
     private final EngineReplica old = new EngineReplica("us/0", "here", applier);
     private final Layout layout = Layout.first("us/0")
             .moved(Bytes.EMPTY, "eu/0")
-            .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1))
-            .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, old.appliedIndex() + 1));
+            .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 0))
+            .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 0));
     private final Map<Integer, Residence> residences =
             Map.of(0, new Residence("eu/0", layout, layout, Residence.Stage.SETTLED, 1, 0));
     private final BlockingQueue<Effect> heard = new LinkedBlockingQueue<>();
     private final Semaphore missed = new Semaphore(0);
     private final MessageGate gate =
-            new MessageGate(_ -> Optional.of(old), heard::addAll, _ -> missed.release(), 60_000);
+            new MessageGate(_ -> Optional.of(old), fence -> fence, heard::addAll, _ -> missed.release(), 60_000);
 
     @AfterEach
     void close() {
@@ -76,7 +77,8 @@ final class MessageGateTest {
                 (_, method, arguments) -> method.getName().equals("appliedIndex")
                         ? old.appliedIndex() + 1
                         : method.invoke(old, arguments));
-        MessageGate ahead = new MessageGate(_ -> Optional.of(aboutToTell), heard::addAll, _ -> {}, 60_000);
+        MessageGate ahead =
+                new MessageGate(_ -> Optional.of(aboutToTell), fence -> fence, heard::addAll, _ -> {}, 60_000);
 
         ahead.take("eu/0", List.of(message(0, "new")), residences);
         ahead.take("us/0", List.of(message(0, "old")), Map.of());
@@ -128,6 +130,27 @@ final class MessageGateTest {
     }
 
     @Test
+    void whatAnOldGroupPublishesAfterAFailOverIsNotTakenForOld() throws Exception {
+        AtomicLong keptIndex = new AtomicLong(Long.MAX_VALUE);
+        MessageGate failingOver = new MessageGate(
+                _ -> Optional.of(old),
+                fence -> new Layout.Fence(
+                        fence.group(), fence.incarnation(), Math.min(fence.index(), keptIndex.get()), fence.epoch()),
+                heard::addAll,
+                _ -> {},
+                60_000);
+        failingOver.take("eu/0", List.of(message(0, "dropped")), residences);
+        applier.submit(() -> old.giveUpWaitingFor(60_000)).get();
+
+        keptIndex.set(old.appliedIndex());
+        old.applyOne();
+        applier.submit(() -> {}).get();
+        failingOver.take("us/0", List.of(message(0, "at the index of the lost fence")), Map.of());
+
+        assertThat(heard).containsExactly(message(0, "at the index of the lost fence"));
+    }
+
+    @Test
     void soTheyAreWhereTheirReplicaHadStoppedAndGoesOn() {
         old.hinder("has no space");
         gate.take("eu/0", List.of(message(0, "new")), residences);
@@ -162,12 +185,13 @@ final class MessageGateTest {
         private final EngineReplica first = new EngineReplica("us/0", "here", time.loop());
         private final EngineReplica second = new EngineReplica("eu/0", "here", time.loop());
         private final Layout last = layout.moved(Bytes.EMPTY, "ap/0")
-                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, 1))
-                .with(new Layout.Fence("ap/0", EngineReplica.INCARNATION, 1));
+                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, 1, 0))
+                .with(new Layout.Fence("ap/0", EngineReplica.INCARNATION, 1, 0));
         private final Map<Integer, Residence> ofThird =
                 Map.of(0, new Residence("ap/0", last, last, Residence.Stage.SETTLED, 1, 0));
         private final MessageGate ofNode = new MessageGate(
                 group -> Optional.of(group.equals("us/0") ? first : second),
+                fence -> fence,
                 heard::addAll,
                 _ -> missed.release(),
                 60_000);

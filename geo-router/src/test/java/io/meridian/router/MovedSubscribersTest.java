@@ -47,8 +47,8 @@ final class MovedSubscribersTest {
         time.settle();
         Layout layout = Layout.first("us/0")
                 .moved(Bytes.EMPTY, "eu/0")
-                .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, source.appliedIndex() + 1))
-                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, target.appliedIndex()));
+                .with(new Layout.Fence("us/0", EngineReplica.INCARNATION, source.appliedIndex() + 1, 0))
+                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, target.appliedIndex(), 0));
         target.reside(new Residence("eu/0", layout, layout, Residence.Stage.SETTLED, 1, 0));
         tend();
         tend();

@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,8 +32,40 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
     /** The keys that begin in one way, and their group. */
     public record Prefix(Bytes start, String group) {}
 
-    /** An entry by which a group has given keys away or taken some. A session must not be shown a state before it. */
-    public record Fence(String group, long incarnation, long index) {}
+    /**
+     * An entry by which a group has given keys away or taken some. A session must not be shown a state before it.
+     *
+     * @param epoch the group's when it wrote the entry, 0 until its first fail-over. In a later one the entry may be
+     *     lost, and its index another's
+     */
+    public record Fence(String group, long incarnation, long index, long epoch) {
+        /** No name of a group has it. */
+        private static final char BEFORE_EPOCH = '@';
+
+        /**
+         * The epoch is written as a part of the name. So a version whose fences have none applies the same steps and
+         * saves the same bytes; it takes the fence for that of a group which it does not know, and does not wait for it.
+         */
+        private void writeTo(ByteWriter out) {
+            out.bytes(Bytes.of(epoch == 0 ? group : group + BEFORE_EPOCH + epoch));
+            out.i64(incarnation);
+            out.varint(index);
+        }
+
+        private static Fence readFrom(ByteReader in) {
+            String name = in.bytes().toString();
+            int end = name.indexOf(BEFORE_EPOCH);
+            if (end < 0) {
+                return new Fence(name, in.i64(), in.varint(), 0);
+            }
+            try {
+                return new Fence(
+                        name.substring(0, end), in.i64(), in.varint(), Long.parseLong(name.substring(end + 1)));
+            } catch (NumberFormatException _) {
+                throw new CorruptBytesException("a fence of the group " + name);
+            }
+        }
+    }
 
     public Layout {
         prefixes = prefixes.stream().sorted(LONGEST_FIRST).toList();
@@ -136,7 +169,7 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
      *
      * <pre>
      * layout = generation:varint main:bytes count:varint (start:bytes group:bytes)*
-     *          count:varint (group:bytes incarnation:i64 index:varint)*
+     *          count:varint (group["@"epoch]:bytes incarnation:i64 index:varint)*
      * </pre>
      */
     void writeTo(ByteWriter out) {
@@ -148,11 +181,7 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
             out.bytes(Bytes.of(prefix.group));
         }
         out.varint(fences.size());
-        for (Fence fence : fences) {
-            out.bytes(Bytes.of(fence.group));
-            out.i64(fence.incarnation);
-            out.varint(fence.index);
-        }
+        fences.forEach(fence -> fence.writeTo(out));
     }
 
     static Layout readFrom(ByteReader in) {
@@ -164,7 +193,7 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         }
         List<Fence> fences = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            fences.add(new Fence(in.bytes().toString(), in.i64(), in.varint()));
+            fences.add(Fence.readFrom(in));
         }
         return new Layout(generation, main, prefixes, fences);
     }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.keyspace.Layout;
+import io.meridian.proto.Epoch;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.LayoutRecord;
 import io.meridian.proto.Lineage;
@@ -230,6 +231,21 @@ public final class Topology {
                 .findFirst()
                 .map(kept -> layoutOf(kept.getLayout()))
                 .orElseGet(database::firstLayout);
+    }
+
+    /**
+     * What is left of a fence in its group's present epoch. Where a fail-over has lost the entry, that is the last one
+     * which it has kept: the log may not reach the old index again for a long time.
+     */
+    public Layout.Fence surviving(Layout.Fence fence) {
+        Epoch epoch = findGroup(GroupId.parse(fence.group()))
+                .map(group -> group.lineage().getEpoch())
+                .orElse(Epoch.getDefaultInstance());
+        if (epoch.getNumber() <= fence.epoch() || epoch.getTermsCount() == 0) {
+            return fence;
+        }
+        long index = Math.min(fence.index(), epoch.getTerms(0).getIndex());
+        return new Layout.Fence(fence.group(), fence.incarnation(), index, epoch.getNumber());
     }
 
     /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */

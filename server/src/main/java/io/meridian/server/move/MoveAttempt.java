@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One try at a move, on the node that leads its target (ADR 0059). Whatever an earlier one has left, and wherever this
- * one ends: at most one of the two groups serves the keys. For one thread; its methods throw {@link Setback}.
+ * one ends: at most one of the two groups serves the keys. Only a fail-over of the source can undo that, until the next
+ * {@link #settle}. For one thread; its methods throw {@link Setback}.
  */
 final class MoveAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(MoveAttempt.class);
@@ -72,7 +73,7 @@ final class MoveAttempt {
         ofSource.take(Step.ADOPT, from);
         ofTarget.take(Step.ADOPT, from);
         if (ofTarget.residence().layout().generation() > from.generation()) {
-            return released(ofTarget.residence().layout().with(ofTarget.entry()));
+            return released(ensureLeft(ofTarget.residence().layout()).with(ofTarget.entry()));
         }
         Residence left = ofSource.residence();
         if (left.layout().generation() > from.generation()
@@ -82,6 +83,24 @@ final class MoveAttempt {
         }
         ofSource.take(Step.STAY, from);
         return released(from);
+    }
+
+    /**
+     * Has the source give the keys away once more where a fail-over has lost that step, though the target has opened:
+     * else both would serve them. Gives the layout with the source's fence.
+     */
+    private Layout ensureLeft(Layout opened) throws InterruptedException {
+        if (ofSource.residence().next().generation() > from.generation()) {
+            return opened;
+        }
+        try {
+            ofSource.sweep();
+            ofSource.take(Step.LEAVE, opened);
+        } catch (Setback refused) {
+            // The keys have moved, so the move cannot be given up any more.
+            throw Setback.passing(refused.reason());
+        }
+        return opened.with(ofSource.entry());
     }
 
     private Layout released(Layout holding) throws InterruptedException {

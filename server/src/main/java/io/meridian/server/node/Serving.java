@@ -380,11 +380,11 @@ public final class Serving implements AutoCloseable {
         mover.look();
     }
 
-    CatalogKeeper catalog() {
+    public CatalogKeeper catalog() {
         return catalog;
     }
 
-    Mover mover() {
+    public Mover mover() {
         return mover;
     }
 

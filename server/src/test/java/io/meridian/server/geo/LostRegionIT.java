@@ -9,12 +9,18 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.router.Errands;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import io.meridian.store.Members;
+import io.meridian.store.Replica;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +112,48 @@ final class LostRegionIT {
                 assertThat(back.run("INCR n")).isEqualTo("1");
                 assertThat(back.run("EXISTS kept after lost")).isEqualTo("2");
             }
+        }
+    }
+
+    /** The keys have moved to eu, and the entry by which ap has given them away is among those that are lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "moved:"})
+    void nobodyWaitsForAFenceThatWasLost(String prefix) throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "").with("raft: {election: 700ms}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster);
+                Client before = cluster.client("eu-1")) {
+            assertThat(before.run("SET kept v")).isEqualTo("OK");
+            awaitCopies(cluster);
+            Replica source = cluster.replica("eu-1", "ap");
+            Layout.Fence lost = new Layout.Fence("ap/0", source.incarnation(), source.appliedIndex() + 1_000_000, 0);
+            cluster.kill("ap-1", "ap-2", "ap-3");
+            Layout first = Layout.first("ap/0");
+            Errands errands = cluster.node("eu-1").router().errands();
+            errands.run("eu/0", 0, MoveCommands.line(Step.ADOPT, "eu/0", 0, first));
+            Layout.Fence expected = errands.run("eu/0", 0, MoveCommands.line(Step.EXPECT, "eu/0", 1, first))
+                    .entry();
+            Layout opened = first.moved(Bytes.of(prefix), "eu/0").with(lost).with(expected);
+            errands.run("eu/0", 0, MoveCommands.line(Step.OPEN, "eu/0", 2, opened));
+            Await.until(
+                    "the keys are written in eu",
+                    () -> cluster.node("eu-1").router().layouts().now(0).equals(opened));
+            assertThat(before.run("SET moved:k v")).isEqualTo("OK");
+
+            operator.carryOut("eu-2", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            // Its token names the lost entry.
+            assertThatThrownBy(() -> before.run("MERIDIAN TOKEN"));
+            try (Client client = cluster.client("eu-1");
+                    Client subscriber = cluster.client("eu-1")) {
+                assertThat(client.run("APPEND moved:k w")).isEqualTo("2");
+                assertThat(client.run("MERIDIAN SYNC " + client.run("MERIDIAN TOKEN")))
+                        .contains("OK");
+                subscriber.run("SUBSCRIBE news");
+                client.run("EVAL redis.call('PUBLISH','news','heard') 1 moved:k");
+                assertThat(Client.text(subscriber.connection().receive())).contains("heard");
+            }
+            assertThat(errands.awaitApplied(List.of("eu-2"), lost)).containsExactly("eu-2");
         }
     }
 

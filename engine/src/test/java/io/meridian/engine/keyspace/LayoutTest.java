@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+final class LayoutTest {
+    private static final Layout MOVED = Layout.first("a/0").moved(Bytes.EMPTY, "b/0");
+
+    @Test
+    void fencesKeepTheirEpochs() {
+        Layout layout = MOVED.with(new Layout.Fence("a/0", -7, 300, 1_798_000_000_000_000L))
+                .with(new Layout.Fence("b/0", 8, 2, 0));
+
+        assertThat(Layout.decoded(Bytes.of(layout.encoded()))).isEqualTo(layout);
+    }
+
+    /** Logs and snapshots have these bytes from before fences had epochs. */
+    @Test
+    void aFenceOfTheFirstEpochHasNoBytesForIt() {
+        byte[] encoded = MOVED.with(new Layout.Fence("a/0", -1, 5, 0)).encoded();
+
+        assertThat(HexFormat.of().formatHex(encoded)).isEqualTo("0103622f30" + "00" + "0103612f30ffffffffffffffff05");
+    }
+
+    @Test
+    void anEpochThatIsNoNumberIsRefused() {
+        byte[] encoded = MOVED.with(new Layout.Fence("a/0@x", 1, 5, 0)).encoded();
+
+        assertThatThrownBy(() -> Layout.decoded(Bytes.of(encoded))).isInstanceOf(CorruptBytesException.class);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.Layout;
+import io.meridian.proto.MoveRecord;
+import io.meridian.router.Errands;
+import io.meridian.server.node.Serving;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a new mover makes of the steps that two groups have kept. */
+final class SettleIT {
+    private static final Layout FROM = Layout.first("us/0");
+    private static final Layout TO = FROM.moved(Bytes.of("moved:"), "us/1");
+
+    @TempDir
+    private Path folder;
+
+    /** So it is where a fail-over has lost the source's step, and the target has kept its own. */
+    @Test
+    void aSourceThatStillServesWhatTheTargetHasOpenedLeavesAgain() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = cluster.node("us-1");
+            // The node's own mover would tidy up, because its catalog knows of no move.
+            node.mover().close();
+            Errands errands = node.router().errands();
+            Steps ofTarget = new Steps(errands, "us/1", 0);
+            ofTarget.take(Step.ADOPT, FROM);
+            ofTarget.take(Step.EXPECT, FROM);
+            ofTarget.take(Step.OPEN, TO);
+            MoveRecord move = MoveRecord.newBuilder()
+                    .setSource("us/0")
+                    .setTarget("us/1")
+                    .setFrom(ByteString.copyFrom(FROM.encoded()))
+                    .setTo(ByteString.copyFrom(TO.encoded()))
+                    .build();
+
+            Layout holding = new MoveAttempt(move, errands, node.catalog().moves()).settle();
+
+            assertThat(errands.run("us/0", 0, Args.of("SET", "moved:k", "v")).reply())
+                    .isInstanceOfSatisfying(
+                            Reply.Failure.class,
+                            refusal -> assertThat(refusal.line()).startsWith("TRYAGAIN"));
+            assertThat(errands.run("us/0", 0, Args.of("SET", "stays", "v")).reply())
+                    .isEqualTo(Reply.OK);
+            assertThat(holding.placesLike(TO)).isTrue();
+            assertThat(holding.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
+        }
+    }
+}
