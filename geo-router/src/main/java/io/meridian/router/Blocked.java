@@ -213,7 +213,7 @@ abstract class Blocked implements Waits.Wait {
             return;
         }
         sink.reply(reply);
-        session.resumeIfStalled();
+        session.stall().endIfAllAnswered();
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One session's part in the quota, and in the traffic, of its database. For the lane's thread. */
 final class ClientQuota {
-    private final RouterSession session;
+    private final Stall stall;
     private final Router router;
     private final Lane lane;
     private int database = Traffic.OF_NOBODY;
@@ -27,8 +27,8 @@ final class ClientQuota {
     private boolean hasTurn;
     private long turnNanos;
 
-    ClientQuota(RouterSession session, Router router, Lane lane) {
-        this.session = session;
+    ClientQuota(Stall stall, Router router, Lane lane) {
+        this.stall = stall;
         this.router = router;
         this.lane = lane;
         this.traffic = lane.traffic(database);
@@ -106,7 +106,7 @@ final class ClientQuota {
             hasTurn = true;
             turnNanos = now + waitNanos;
             if (waitNanos > 0) {
-                lane.schedule(session::resumeIfStalled, TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1);
+                lane.schedule(stall::endIfAllAnswered, TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1);
             }
         }
         return turnNanos - now > 0;

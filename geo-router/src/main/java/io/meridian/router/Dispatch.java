@@ -15,6 +15,7 @@ final class Dispatch {
     private static final long EARLY_MILLIS = 50;
 
     private final RouterSession session;
+    private final Stall stall;
     private final Router router;
     private final Lane lane;
     private final ClientRow row;
@@ -46,6 +47,7 @@ final class Dispatch {
         this.session = session;
         this.router = router;
         this.lane = lane;
+        this.stall = session.stall();
         this.row = session.row();
         this.taken = session.taken();
         this.subscriptions = session.subscriptions();
@@ -64,7 +66,7 @@ final class Dispatch {
     /** See {@link RouterSession#execute}. */
     boolean offer(Args line, ReplySink to) {
         if (order.takesNone() || blocked.isAny()) {
-            return session.stall();
+            return stall.begin();
         }
         if (turn != lane.turn()) {
             turn = lane.turn();
@@ -76,8 +78,8 @@ final class Dispatch {
         try {
             Command command = router.commands().require(line);
             if (login.isTooEarly(command)) {
-                lane.schedule(session::resumeIfStalled, EARLY_MILLIS);
-                return session.stall();
+                lane.schedule(stall::endIfAllAnswered, EARLY_MILLIS);
+                return stall.begin();
             }
             ReplySink sink = taken.measured(command.spec(), line, to);
             row.ran(command.spec().name());
@@ -97,7 +99,7 @@ final class Dispatch {
             refusals = sink;
             Routing.Way way = routing.isPlain() ? Routing.Way.ONE : routing.wayOf(command, args, transactions);
             if (way == Routing.Way.HELD || way == Routing.Way.LATER) {
-                return way == Routing.Way.HELD ? putOff() : session.stall();
+                return way == Routing.Way.HELD ? putOff() : stall.begin();
             }
             tracking.begins(command, args, transactions);
             if (way == Routing.Way.SEVERAL) {
@@ -128,7 +130,7 @@ final class Dispatch {
 
     private boolean block(Command command, Args args, Blocking blocking, ReplySink sink) {
         if (order.owed() > 0) {
-            return session.stall();
+            return stall.begin();
         }
         blocked.take(command, args, blocking, sink);
         writing = command instanceof Command.Write;
@@ -140,7 +142,7 @@ final class Dispatch {
     private boolean run(Command command, Args args, ReplySink sink) {
         Order.Start start = order.startOf(command, args);
         if (start == Order.Start.LATER) {
-            return session.stall();
+            return stall.begin();
         }
         boolean isTaken =
                 switch (command) {
@@ -151,7 +153,7 @@ final class Dispatch {
                         yield isRun;
                     }
                     case Command.Read read when start == Order.Start.WITH_THE_WRITE -> writes.join(read, args, sink);
-                    case Command.Read read -> reads.take(read, args, routing.current(), sink) || session.stall();
+                    case Command.Read read -> reads.take(read, args, routing.current(), sink) || stall.begin();
                     case Command.Write write -> {
                         writing = writes.take(write, args, sink);
                         yield writing;
@@ -207,7 +209,7 @@ final class Dispatch {
 
     private boolean putOff() {
         isPutOff = true;
-        return session.stall();
+        return stall.begin();
     }
 
     boolean isPutOff() {

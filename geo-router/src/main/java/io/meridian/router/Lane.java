@@ -160,8 +160,8 @@ public final class Lane {
     void closed(RouterSession session) {
         for (Outbox outbox : outboxes) {
             if (outbox != null) {
-                outbox.room().forget(session);
-                outbox.readRoom().forget(session);
+                outbox.room().forget(session.stall());
+                outbox.readRoom().forget(session.stall());
             }
         }
     }

@@ -66,7 +66,7 @@ final class Locals {
         switch (response) {
             case Reply reply -> {
                 if (isTimed) {
-                    lane.timing().took(session, command.spec(), System.nanoTime() - begun, true, () -> args);
+                    lane.timing().took(session.taken(), command.spec(), System.nanoTime() - begun, true, () -> args);
                 }
                 session.taken().note(command, args, row.selected());
                 answer(command, reply, sink);
@@ -121,7 +121,7 @@ final class Locals {
                         session.taken().note(command, kept, row.selected());
                     }
                     answer(command, failure == null ? given : broken(failure), sink);
-                    session.resumeIfStalled();
+                    session.stall().endIfAllAnswered();
                 }));
     }
 

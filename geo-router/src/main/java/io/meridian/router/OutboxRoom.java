@@ -18,14 +18,14 @@ final class OutboxRoom {
 
     private static final int COMMANDS_MAX = 65_536;
 
-    private final Set<RouterSession> stalled = new LinkedHashSet<>();
+    private final Set<Stall> stalled = new LinkedHashSet<>();
     private long bytes;
     private int commands;
 
     /** Whether another command may be taken; if not, the session goes on once it may. */
-    boolean isOpenTo(RouterSession session) {
+    boolean isOpenTo(Stall ofSession) {
         if (bytes > BYTES_MAX || commands >= COMMANDS_MAX) {
-            stalled.add(session);
+            stalled.add(ofSession);
             return false;
         }
         return true;
@@ -43,13 +43,13 @@ final class OutboxRoom {
         bytes -= less;
         // Not for each answer: all who wait would come for its place.
         if (!stalled.isEmpty() && bytes <= BYTES_MAX / 2 && commands <= COMMANDS_MAX / 2) {
-            List<RouterSession> waiting = List.copyOf(stalled);
+            List<Stall> waiting = List.copyOf(stalled);
             stalled.clear();
-            waiting.forEach(RouterSession::resume);
+            waiting.forEach(Stall::end);
         }
     }
 
-    void forget(RouterSession session) {
-        stalled.remove(session);
+    void forget(Stall ofSession) {
+        stalled.remove(ofSession);
     }
 }

@@ -15,6 +15,8 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.router.topology.Consistency;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of one session: where each runs, and what it was shown. For the lane's thread. */
@@ -31,10 +33,16 @@ final class Reads {
     /** How often a replica learns how old it is: only then is it younger than before. */
     static final long LEARNS_MILLIS = 100;
 
-    private final RouterSession session;
     private final Router router;
     private final Lane lane;
+    private final ClientRow row;
+    private final Login login;
+    private final Routing routing;
     private final Promises promises;
+    private final TakenCommands taken;
+    private final Stall stall;
+    private final IntSupplier owed;
+    private final BooleanSupplier isWatching;
     private final Asking asking = new Asking();
     // Reads that wait, in the order of the commands; some are answered while one before them is not.
     private final ArrayDeque<AwaitedRead> waiting = new ArrayDeque<>();
@@ -48,11 +56,21 @@ final class Reads {
     // Takes the session out of the open watches of its group.
     private Runnable endWatch = () -> {};
 
-    Reads(RouterSession session, Router router, Lane lane, Promises promises) {
-        this.session = session;
+    /**
+     * @param owed how many of the session's commands, of any kind, were taken and not answered
+     * @param isWatching whether the session watches keys
+     */
+    Reads(Router router, Lane lane, SessionParts parts, IntSupplier owed, BooleanSupplier isWatching) {
         this.router = router;
         this.lane = lane;
-        this.promises = promises;
+        this.row = parts.row();
+        this.login = parts.login();
+        this.routing = parts.routing();
+        this.promises = parts.promises();
+        this.taken = parts.taken();
+        this.stall = parts.stall();
+        this.owed = owed;
+        this.isWatching = isWatching;
     }
 
     /** Asks for nothing any more, because the session has ended. */
@@ -79,7 +97,7 @@ final class Reads {
     /** The same with another level than the session's. */
     boolean take(Command.Read read, Args args, GroupRoute from, Consistency asked, ReplySink sink) {
         // WATCH may have read on another node. Without its floor this read could be older, and EXEC would not notice.
-        Consistency level = asked.isEventual() && session.transacted().watchCount() > 0 ? Consistency.SESSION : asked;
+        Consistency level = asked.isEventual() && isWatching.getAsBoolean() ? Consistency.SESSION : asked;
         if (isAnyLong) {
             return false;
         }
@@ -87,15 +105,15 @@ final class Reads {
         boolean isNext = waiting.isEmpty() || level.isEventual();
         if (isNext && canReadHere(from, level)) {
             // Behind other replies this one is kept for a while, and may show words of the command.
-            Args line = session.owed() == 0 ? args : args.retained();
+            Args line = owed.getAsInt() == 0 ? args : args.retained();
             boolean isTimed = lane.timing().isDue(read.spec());
             asking.timed(isTimed);
             Reply reply = here(from, from.parse(read.parser(), line), level);
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
-                    lane.timing().took(session, read.spec(), asking.nanos(), true, () -> args);
+                    lane.timing().took(taken, read.spec(), asking.nanos(), true, () -> args);
                 }
-                session.taken().answered(read.spec(), reply, sink);
+                taken.answered(read.spec(), reply, sink);
                 sink.reply(reply);
                 return true;
             }
@@ -108,8 +126,8 @@ final class Reads {
         begin(new AwaitedRead.Wanted(
                 from,
                 level,
-                session.databaseId(),
-                session.client().selected(),
+                login.databaseId(),
+                row.selected(),
                 read.spec(),
                 query,
                 kept,
@@ -139,8 +157,8 @@ final class Reads {
         begin(new AwaitedRead.Wanted(
                 from,
                 needsNewest ? Consistency.LINEARIZABLE : promises.level(),
-                session.databaseId(),
-                session.client().selected(),
+                login.databaseId(),
+                row.selected(),
                 router.exec(),
                 query,
                 asked,
@@ -157,9 +175,9 @@ final class Reads {
             return null;
         }
         Replica replica = from.replica();
-        int number = session.client().selected();
+        int number = row.selected();
         Reply versions =
-                new Asking().askShortly(replica, session.databaseId(), number, Versions.of(watch), Consistency.SESSION);
+                new Asking().askShortly(replica, login.databaseId(), number, Versions.of(watch), Consistency.SESSION);
         if (versions != null) {
             // What is read from now on must not be older than what is watched: else EXEC would take it for unchanged.
             var _ = saw(from, replica);
@@ -172,8 +190,8 @@ final class Reads {
         begin(new AwaitedRead.Wanted(
                 from,
                 Consistency.SESSION,
-                session.databaseId(),
-                session.client().selected(),
+                login.databaseId(),
+                row.selected(),
                 watch,
                 Versions.of(line),
                 line,
@@ -190,7 +208,7 @@ final class Reads {
 
     /** The state below which the session reads nothing for the sake of others, see {@link OpenWatches}; or null. */
     Replica.@Nullable Shown watched(GroupRoute from) {
-        return from.watches().newest(session.databaseId());
+        return from.watches().newest(login.databaseId());
     }
 
     /** Whether this node's replica shows all that the session has seen. */
@@ -199,8 +217,7 @@ final class Reads {
     }
 
     private void begin(AwaitedRead.Wanted wanted) {
-        AwaitedRead awaited =
-                new AwaitedRead(this, router, lane, wanted, session.taken().trace());
+        AwaitedRead awaited = new AwaitedRead(this, router, lane, wanted, taken.trace());
         waiting.add(awaited);
         room(wanted.route()).take(wanted.heapBytes());
         awaited.start();
@@ -208,7 +225,7 @@ final class Reads {
 
     /** Whether another read may wait for the group; if not, the session goes on once it may. */
     boolean haveRoom(GroupRoute from) {
-        return room(from).isOpenTo(session);
+        return room(from).isOpenTo(stall);
     }
 
     /** What all reads of the lane share that wait for the group. */
@@ -238,7 +255,7 @@ final class Reads {
         }
         if (waiting.isEmpty()) {
             isAnyLong = false;
-            session.resumeIfStalled();
+            stall.endIfAllAnswered();
         }
     }
 
@@ -297,12 +314,12 @@ final class Reads {
     /** Notes how long a read that waited has run here in the end: one that looked at much, or that is due. */
     void ran(AwaitedRead.Wanted wanted, Reply reply, long nanos, boolean isLong) {
         if (isLong || (lane.timing().isDue(wanted.command()) && wanted.sink().isAnswer(reply))) {
-            lane.timing().took(session, wanted.command(), nanos, !isLong, wanted.line());
+            lane.timing().took(taken, wanted.command(), nanos, !isLong, wanted.line());
         }
     }
 
     private void give(AwaitedRead.Wanted wanted, AwaitedRead.Answer answer) {
-        session.taken().answered(wanted.command(), answer.reply(), wanted.sink());
+        taken.answered(wanted.command(), answer.reply(), wanted.sink());
         long fit = REPLIES_BYTES_MAX / Math.max(1, ReplySize.onWire(answer.reply(), REPLIES_BYTES_MAX));
         waitingMax = Math.clamp(fit, 1, Math.min(WAITING_MAX, 2 * waitingMax));
         Replica.Shown shown = answer.shown();
@@ -351,7 +368,7 @@ final class Reads {
     boolean canWaitHere(GroupRoute from, Consistency at) {
         return !at.isLinearizable()
                 && (at.isEventual() ? from.replica().isServing() : from.servesHere())
-                && session.routing().homes().isKnownHere(from);
+                && routing.homes().isKnownHere(from);
     }
 
     /** Whether the provider of a group may answer such a read. */
@@ -359,7 +376,7 @@ final class Reads {
         return !provider.provider().isEmpty()
                 && !at.isLinearizable()
                 && at.allows(Math.max(0, provider.view().getStalenessMillis() - LEARNS_MILLIS))
-                && session.routing().homes().isKnownBy(provider.residences());
+                && routing.homes().isKnownBy(provider.residences());
     }
 
     /**
@@ -388,12 +405,12 @@ final class Reads {
     }
 
     private @Nullable Reply here(GroupRoute from, Query query, Consistency level) {
-        int number = session.client().selected();
+        int number = row.selected();
         asking.cameWithLast(readTurn == lane.turn() && readGroup == from.ordinal());
         readTurn = lane.turn();
         readGroup = from.ordinal();
         Replica replica = from.replica();
-        Reply reply = asking.askShortly(replica, session.databaseId(), number, query, level);
+        Reply reply = asking.askShortly(replica, login.databaseId(), number, query, level);
         if (reply == null) {
             return null;
         }
@@ -412,12 +429,10 @@ final class Reads {
     /** See {@link RouterSession#fetchAhead}. */
     boolean fetchAhead(Iterator<Bytes> keys) {
         // Only behind a read that was answered here: the next ones likely are, too. It may have logged out since.
-        if (readTurn != lane.turn() || session.owed() > 0 || !session.login().isAuthenticated()) {
+        if (readTurn != lane.turn() || owed.getAsInt() > 0 || !login.isAuthenticated()) {
             return false;
         }
-        var _ = session.home()
-                .replica()
-                .read(session.databaseId(), session.client().selected(), new Fetch(keys));
+        var _ = routing.current().replica().read(login.databaseId(), row.selected(), new Fetch(keys));
         return true;
     }
 

@@ -41,25 +41,27 @@ public final class RouterSession implements Session {
     private final Dispatch dispatch;
     private final TakenCommands taken;
     private final ClientQuota quota;
-    private boolean stalled;
+    private final Stall stall;
 
     RouterSession(Router router, Lane lane, Frontend frontend, Connection connection) {
         this.router = router;
         this.lane = lane;
         this.connection = connection;
         this.row = new ClientRow(router.sessions().nextId(), connection);
+        this.stall = new Stall(connection, this::owed);
         this.routing = new Routing(this, router);
         this.waits = new Waits(router);
         this.taken = new TakenCommands(this, router, lane, row);
-        this.quota = new ClientQuota(this, router, lane);
+        this.quota = new ClientQuota(stall, router, lane);
         this.promises = new Promises(this, router, lane, row, waits);
         this.subscriptions = new Subscriptions(this, router.audience(), lane, connection, row);
         this.tracking = new TrackedKeys(this, router, lane, connection, row);
         this.login = new Login(this, router, frontend, row, promises, subscriptions, tracking);
-        this.reads = new Reads(this, router, lane, promises);
+        SessionParts own = new SessionParts(row, login, routing, promises, taken, stall);
+        this.reads = new Reads(router, lane, own, this::owed, this::isWatching);
         this.order = new Order(lane, login, promises, reads);
         this.blocked = new BlockedCommands(this, router, connection, login, order, reads, tracking, waits);
-        this.writes = new Writes(this, router, lane, row, order, promises, tracking, waits);
+        this.writes = new Writes(router, lane, connection, own, order, tracking, waits);
         this.transactions = new Transactions(
                 this, row, login, order, reads, writes, taken, router.commands(), router.queueBytesMax());
         Locals locals = new Locals(this, router, lane, row, order, writes, transactions);
@@ -112,13 +114,15 @@ public final class RouterSession implements Session {
      */
     public boolean isBehindWait() {
         boolean isBehind = order.takesNone() || blocked.isAny() || (waits.isAny() && order.owed() > 0);
-        stalled |= isBehind;
+        if (isBehind) {
+            var _ = stall.begin();
+        }
         return isBehind;
     }
 
     /** Lets a command that was not taken be offered again; from any thread. */
     void goOn() {
-        lane.run(this::resumeIfStalled);
+        lane.run(stall::endIfAllAnswered);
     }
 
     /**
@@ -128,7 +132,7 @@ public final class RouterSession implements Session {
     void closeIfIdleFor(int seconds) {
         if (row.idleSeconds() > seconds) {
             lane.run(() -> {
-                if (row.idleSeconds() > seconds && order.owed() == 0 && !stalled && !row.isListening()) {
+                if (row.idleSeconds() > seconds && order.owed() == 0 && !stall.isOn() && !row.isListening()) {
                     kill();
                 }
             });
@@ -213,7 +217,7 @@ public final class RouterSession implements Session {
      * users, which may be to withdraw its token. If not, {@link Connection#resume} is called once it may.
      */
     public boolean mayBeginRequest() {
-        return !order.takesNone() || stall();
+        return !order.takesNone() || stall.begin();
     }
 
     /**
@@ -242,23 +246,12 @@ public final class RouterSession implements Session {
         return dispatch.isPutOff() || waits.isAny();
     }
 
-    /** Notes that the command offered is not taken, and is to be offered again; always false. */
-    boolean stall() {
-        stalled = true;
-        return false;
+    Stall stall() {
+        return stall;
     }
 
-    void resumeIfStalled() {
-        if (stalled && order.owed() == 0) {
-            stalled = false;
-            connection.resume();
-        }
-    }
-
-    /** The group's outbox has room again, or its waiting reads have. */
-    void resume() {
-        stalled = false;
-        connection.resume();
+    private boolean isWatching() {
+        return transactions.watchCount() > 0;
     }
 
     /** About how many bytes of the heap the commands queued since MULTI and the watched keys take. */
@@ -307,7 +300,7 @@ public final class RouterSession implements Session {
     void moved() {
         tracking.moved();
         blocked.moved();
-        resumeIfStalled();
+        stall.endIfAllAnswered();
     }
 
     /** Whether an EXEC's local commands run right now: none of them may be answered later. */

@@ -137,7 +137,7 @@ final class Scatter {
         order.endScatter();
         session.taken().answered(command.spec(), reply);
         sink.reply(reply);
-        session.resumeIfStalled();
+        session.stall().endIfAllAnswered();
     }
 
     /** The error of the whole command, if a part has one. */

@@ -78,7 +78,7 @@ final class TakenCommands {
 
     /** Notes how long a transaction has run on this node; one that becomes an entry is timed by those who apply it. */
     void ranHere(Multi queued, long nanos) {
-        lane.timing().took(session, router.exec(), nanos, true, () -> queued.line(router.exec(), router.commands()));
+        lane.timing().took(this, router.exec(), nanos, true, () -> queued.line(router.exec(), router.commands()));
     }
 
     /**

@@ -46,7 +46,7 @@ final class Timing {
      * @param isSample whether it stands for calls that were not timed
      * @param line its words; asked for only now
      */
-    void took(RouterSession from, Spec command, long took, boolean isSample, Supplier<Args> line) {
+    void took(TakenCommands from, Spec command, long took, boolean isSample, Supplier<Args> line) {
         int id = command.id();
         if (isSample && took < LONG_NANOS) {
             router.counters().commandStats().took(command, took, Math.max(1, untimed[id]));
@@ -56,6 +56,6 @@ final class Timing {
             router.counters().commandStats().took(command, took, 1);
             untimed[id] = Math.max(0, untimed[id] - 1);
         }
-        from.taken().ran(command, line, took);
+        from.ran(command, line, took);
     }
 }

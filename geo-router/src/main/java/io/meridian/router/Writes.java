@@ -16,37 +16,44 @@ import org.slf4j.LoggerFactory;
 final class Writes implements Sender {
     private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
 
-    private final RouterSession session;
     private final Router router;
     private final Lane lane;
+    private final Connection connection;
     private final ClientRow row;
-    private final Order order;
+    private final Login login;
+    private final Routing routing;
     private final Promises promises;
+    private final TakenCommands taken;
+    private final Stall stall;
+    private final Order order;
     private final TrackedKeys tracking;
     private final Waits waits;
 
     Writes(
-            RouterSession session,
             Router router,
             Lane lane,
-            ClientRow row,
+            Connection connection,
+            SessionParts parts,
             Order order,
-            Promises promises,
             TrackedKeys tracking,
             Waits waits) {
-        this.session = session;
         this.router = router;
         this.lane = lane;
-        this.row = row;
+        this.connection = connection;
+        this.row = parts.row();
+        this.login = parts.login();
+        this.routing = parts.routing();
+        this.promises = parts.promises();
+        this.taken = parts.taken();
+        this.stall = parts.stall();
         this.order = order;
-        this.promises = promises;
         this.tracking = tracking;
         this.waits = waits;
     }
 
     /** Whether the outbox takes more; if not, the session goes on once it does. */
     boolean haveRoom() {
-        return outbox().room().isOpenTo(session);
+        return outbox().room().isOpenTo(stall);
     }
 
     /** Takes a write; false when there is no room for it. */
@@ -54,13 +61,13 @@ final class Writes implements Sender {
         if (!haveRoom()) {
             return false;
         }
-        var _ = session.home().parse(write.parser(), args);
+        var _ = routing.current().parse(write.parser(), args);
         router.checkWords(write.spec(), args);
-        ReplySink answering = router.answering(write.spec(), session.databaseId(), args, sink);
+        ReplySink answering = router.answering(write.spec(), login.databaseId(), args, sink);
         if (changesRights(write)) {
             answering = holdingBack(answering);
         }
-        wrote(outbox().write(this, answering, session.databaseId(), row.selected(), write.spec(), args, true));
+        wrote(outbox().write(this, answering, login.databaseId(), row.selected(), write.spec(), args, true));
         return true;
     }
 
@@ -75,7 +82,7 @@ final class Writes implements Sender {
         return reply -> {
             awaitRights(() -> {});
             sink.reply(reply);
-            session.resumeIfStalled();
+            stall.endIfAllAnswered();
         };
     }
 
@@ -90,16 +97,17 @@ final class Writes implements Sender {
             then.run();
             return;
         }
-        int database = session.databaseId();
-        long floor = promises.floors().ofAll(session.home());
-        if (session.home().hasApplied(floor)) {
+        int database = login.databaseId();
+        long floor = promises.floors().ofAll(routing.current());
+        if (routing.current().hasApplied(floor)) {
             renewRights(database);
             then.run();
             return;
         }
         CompletableFuture<Void> shown = new CompletableFuture<>();
         Runnable end = () -> shown.complete(null);
-        AppliedWait wait = new AppliedWait(lane, session.home(), floor, router.requestTimeoutMillis(), end).orElse(end);
+        AppliedWait wait =
+                new AppliedWait(lane, routing.current(), floor, router.requestTimeoutMillis(), end).orElse(end);
         // A client that leaves meanwhile does not end what is to follow: it counts as done.
         Waits.Wait waiting = () -> {
             wait.cancel();
@@ -110,14 +118,14 @@ final class Writes implements Sender {
             waits.end(waiting);
             renewRights(database);
             then.run();
-            session.resumeIfStalled();
+            stall.endIfAllAnswered();
         });
     }
 
     private void renewRights(int database) {
         // A replica shows an entry a moment before it tells whose users that has changed.
         router.credentials().readAnew(database);
-        session.usersChanged();
+        login.renew();
         order.goOn();
     }
 
@@ -126,7 +134,7 @@ final class Writes implements Sender {
      * turn: clients that wait for each other's keys (BLMOVE) would set each other off for ever.
      */
     void send(Spec command, Args line, ReplySink sink) {
-        wrote(outbox().write(this, sink, session.databaseId(), row.selected(), command, line, false));
+        wrote(outbox().write(this, sink, login.databaseId(), row.selected(), command, line, false));
     }
 
     /**
@@ -137,7 +145,7 @@ final class Writes implements Sender {
      */
     void send(Transaction transaction, Multi queued, int bytes, long heapBytes, ReplySink sink) {
         wrote(outbox().transaction(
-                        this, sink, session.databaseId(), router.exec(), transaction, queued, bytes, heapBytes));
+                        this, sink, login.databaseId(), router.exec(), transaction, queued, bytes, heapBytes));
     }
 
     private void wrote(long sequence) {
@@ -157,16 +165,16 @@ final class Writes implements Sender {
             return false;
         }
         Args kept = args.retained();
-        Command.Query query = session.home().parse(read.parser(), kept);
+        Command.Query query = routing.current().parse(read.parser(), kept);
         order.joined();
-        outbox().read(this, sink, session.databaseId(), row.selected(), read.spec(), query, kept);
+        outbox().read(this, sink, login.databaseId(), row.selected(), read.spec(), query, kept);
         trace();
         return true;
     }
 
     /** Has the trace of the command that was just handed to the outbox, if it has one, follow its bundle. */
     private void trace() {
-        SessionTraces.Open trace = session.taken().trace();
+        SessionTraces.Open trace = taken.trace();
         if (trace != null) {
             outbox().trace(trace);
         }
@@ -185,13 +193,13 @@ final class Writes implements Sender {
     public void acknowledged(GroupRoute from, long incarnation, long index, boolean isRead) {
         order.acknowledged(isRead);
         promises.floors().raise(from, incarnation, index);
-        session.resumeIfStalled();
+        stall.endIfAllAnswered();
     }
 
     @Override
     public void gaveUp(boolean isRead) {
         order.acknowledged(isRead);
-        session.resumeIfStalled();
+        stall.endIfAllAnswered();
     }
 
     @Override
@@ -217,24 +225,24 @@ final class Writes implements Sender {
 
     @Override
     public void took(Spec command, long nanos, boolean isSample, Supplier<Args> line) {
-        lane.timing().took(session, command, nanos, isSample, line);
+        lane.timing().took(taken, command, nanos, isSample, line);
     }
 
     @Override
     public void answer(Spec command, Reply reply, ReplySink sink) {
         // Only errors are counted, and most replies are none.
         if (reply instanceof Reply.Failure) {
-            session.taken().answered(command, reply, sink);
+            taken.answered(command, reply, sink);
         }
         try {
             sink.reply(reply);
         } catch (RuntimeException | Error failed) {
             LOG.error("a client is disconnected: its reply could not be handed to it", failed);
-            session.kill();
+            connection.kill();
         }
     }
 
     private Outbox outbox() {
-        return lane.outbox(session.home());
+        return lane.outbox(routing.current());
     }
 }
