@@ -157,13 +157,13 @@ public final class Layouts {
     }
 
     private void learn(OfDatabase one, Layout heard) {
-        if (heard.generation() > one.newest.generation()) {
+        if (heard.supersedes(one.newest)) {
             one.newest = heard;
         }
         RoutedLayout before = one.now;
         // A group's name may be used again, so the same layout may come to mean other routes.
         if (before != null
-                && before.layout().generation() == one.newest.generation()
+                && before.layout().equals(one.newest)
                 && router.routes().containsAll(before.routes())) {
             return;
         }

@@ -137,6 +137,16 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
     }
 
+    /** Whether this holds rather than another: by its generation, or because its fences were set anew after a fail-over. */
+    public boolean supersedes(Layout other) {
+        return generation == other.generation ? lastEpoch() > other.lastEpoch() : generation > other.generation;
+    }
+
+    /** The epochs of all groups are numbered by versions of the topology, and so are in one order. */
+    private long lastEpoch() {
+        return fences.stream().mapToLong(Fence::epoch).max().orElse(0);
+    }
+
     /** The fences that are older than a group's own: those of its sources, and of theirs. None where it has none. */
     public List<Fence> fencesBefore(String group) {
         // A move adds that of its source, and then that of its target.

@@ -29,6 +29,17 @@ final class LayoutTest {
     }
 
     @Test
+    void ofOneGenerationTheLayoutHoldsWhoseFencesWereSetAfterAFailOver() {
+        Layout switched = MOVED.with(new Layout.Fence("a/0", 1, 300, 0));
+        Layout mended = MOVED.with(new Layout.Fence("a/0", 1, 200, 9));
+
+        assertThat(mended.supersedes(switched)).isTrue();
+        assertThat(switched.supersedes(mended)).isFalse();
+        assertThat(mended.supersedes(mended)).isFalse();
+        assertThat(switched.moved(Bytes.EMPTY, "c/0").supersedes(mended)).isTrue();
+    }
+
+    @Test
     void anEpochThatIsNoNumberIsRefused() {
         byte[] encoded = MOVED.with(new Layout.Fence("a/0@x", 1, 5, 0)).encoded();
 

@@ -248,6 +248,19 @@ public final class Topology {
         return new Layout.Fence(fence.group(), fence.incarnation(), index, epoch.getNumber());
     }
 
+    /**
+     * Whether the move that is under way may end with a layout: not with a switch from before a fail-over of one of its
+     * groups, which may have lost it.
+     */
+    public boolean mayEndMoveWith(Layout holding) {
+        MoveRecord move = record.getMove();
+        return holding.generation() <= layoutOf(move.getFrom()).generation()
+                || holding.fences().stream()
+                        .filter(fence -> fence.group().equals(move.getSource())
+                                || fence.group().equals(move.getTarget()))
+                        .allMatch(fence -> surviving(fence).equals(fence));
+    }
+
     /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */
     public static Layout layoutOf(ByteString kept) {
         return Layout.decoded(Bytes.of(kept.toByteArray()));

@@ -153,7 +153,7 @@ public final class Moves {
     public void end(MoveRecord move, Layout holding, String failure) {
         Survey survey = keeper.survey(false);
         Topology now = survey.topology();
-        if (now.move().filter(move::equals).isPresent()) {
+        if (now.move().filter(move::equals).isPresent() && now.mayEndMoveWith(holding)) {
             survey.leaderOf(now.catalogGroup())
                     .ifPresent(leader -> keeper.propose(leader, TopologyEdit.moved(now, holding, failure)));
         }

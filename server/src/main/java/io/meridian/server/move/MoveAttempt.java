@@ -73,7 +73,10 @@ final class MoveAttempt {
         ofSource.take(Step.ADOPT, from);
         ofTarget.take(Step.ADOPT, from);
         if (ofTarget.residence().layout().generation() > from.generation()) {
-            return released(ensureLeft(ofTarget.residence().layout()).with(ofTarget.entry()));
+            Layout opened = ofTarget.residence().layout();
+            ensureLeft(opened);
+            // These entries are behind both steps of the switch, and of the groups' present epochs.
+            return released(opened.with(ofSource.entry()).with(ofTarget.entry()));
         }
         Residence left = ofSource.residence();
         if (left.layout().generation() > from.generation()
@@ -87,11 +90,11 @@ final class MoveAttempt {
 
     /**
      * Has the source give the keys away once more where a fail-over has lost that step, though the target has opened:
-     * else both would serve them. Gives the layout with the source's fence.
+     * else both would serve them.
      */
-    private Layout ensureLeft(Layout opened) throws InterruptedException {
+    private void ensureLeft(Layout opened) throws InterruptedException {
         if (ofSource.residence().next().generation() > from.generation()) {
-            return opened;
+            return;
         }
         try {
             ofSource.sweep();
@@ -100,7 +103,6 @@ final class MoveAttempt {
             // The keys have moved, so the move cannot be given up any more.
             throw Setback.passing(refused.reason());
         }
-        return opened.with(ofSource.entry());
     }
 
     private Layout released(Layout holding) throws InterruptedException {

@@ -55,6 +55,10 @@ final class SettleIT {
                     .isEqualTo(Reply.OK);
             assertThat(holding.placesLike(TO)).isTrue();
             assertThat(holding.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
+
+            // The target's own layout still lacks that fence.
+            Layout again = new MoveAttempt(move, errands, node.catalog().moves()).settle();
+            assertThat(again.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
         }
     }
 }
