@@ -73,10 +73,7 @@ final class MoveAttempt {
         ofSource.take(Step.ADOPT, from);
         ofTarget.take(Step.ADOPT, from);
         if (ofTarget.residence().layout().generation() > from.generation()) {
-            Layout opened = ofTarget.residence().layout();
-            ensureLeft(opened);
-            // These entries are behind both steps of the switch, and of the groups' present epochs.
-            return released(opened.with(ofSource.entry()).with(ofTarget.entry()));
+            return released(withSourceLeft(ofTarget.residence().layout()).with(ofTarget.entry()));
         }
         Residence left = ofSource.residence();
         if (left.layout().generation() > from.generation()
@@ -89,13 +86,24 @@ final class MoveAttempt {
     }
 
     /**
-     * Has the source give the keys away once more where a fail-over has lost that step, though the target has opened:
-     * else both would serve them.
+     * The layout with which the target has opened, and a fence of the source's present epoch. Where a fail-over has
+     * lost the step by which the source gave the keys away, it takes that again: else both groups would serve them.
      */
-    private void ensureLeft(Layout opened) throws InterruptedException {
-        if (ofSource.residence().next().generation() > from.generation()) {
-            return;
+    private Layout withSourceLeft(Layout opened) throws InterruptedException {
+        // Once more, because another mover may have switched since the last look at the source.
+        ofSource.take(Step.ADOPT, from);
+        if (ofSource.residence().next().generation() <= from.generation()) {
+            leaveAgain(opened);
+            return opened.with(ofSource.entry());
         }
+        // A fence that is still good stays: a region that lags would never reach the newest entry.
+        Layout.Fence newest = ofSource.entry();
+        boolean isGood = opened.fences().stream()
+                .anyMatch(fence -> fence.group().equals(newest.group()) && fence.epoch() == newest.epoch());
+        return isGood ? opened : opened.with(newest);
+    }
+
+    private void leaveAgain(Layout opened) throws InterruptedException {
         try {
             ofSource.sweep();
             ofSource.take(Step.LEAVE, opened);

@@ -22,9 +22,35 @@ import org.junit.jupiter.api.io.TempDir;
 final class SettleIT {
     private static final Layout FROM = Layout.first("us/0");
     private static final Layout TO = FROM.moved(Bytes.of("moved:"), "us/1");
+    private static final MoveRecord MOVE = MoveRecord.newBuilder()
+            .setSource("us/0")
+            .setTarget("us/1")
+            .setFrom(ByteString.copyFrom(FROM.encoded()))
+            .setTo(ByteString.copyFrom(TO.encoded()))
+            .build();
 
     @TempDir
     private Path folder;
+
+    @Test
+    void theFenceOfASourceThatHasLostNothingStays() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = cluster.node("us-1");
+            node.mover().close();
+            Errands errands = node.router().errands();
+            Steps ofSource = new Steps(errands, "us/0", 0);
+            Steps ofTarget = new Steps(errands, "us/1", 0);
+            ofSource.take(Step.ADOPT, FROM);
+            ofTarget.take(Step.ADOPT, FROM);
+            ofTarget.take(Step.EXPECT, FROM);
+            ofSource.take(Step.LEAVE, TO);
+            ofTarget.take(Step.OPEN, TO.with(ofSource.entry()));
+
+            Layout holding = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
+
+            assertThat(holding.fences()).startsWith(ofSource.entry());
+        }
+    }
 
     /** So it is where a fail-over has lost the source's step, and the target has kept its own. */
     @Test
@@ -38,14 +64,8 @@ final class SettleIT {
             ofTarget.take(Step.ADOPT, FROM);
             ofTarget.take(Step.EXPECT, FROM);
             ofTarget.take(Step.OPEN, TO);
-            MoveRecord move = MoveRecord.newBuilder()
-                    .setSource("us/0")
-                    .setTarget("us/1")
-                    .setFrom(ByteString.copyFrom(FROM.encoded()))
-                    .setTo(ByteString.copyFrom(TO.encoded()))
-                    .build();
 
-            Layout holding = new MoveAttempt(move, errands, node.catalog().moves()).settle();
+            Layout holding = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
 
             assertThat(errands.run("us/0", 0, Args.of("SET", "moved:k", "v")).reply())
                     .isInstanceOfSatisfying(
@@ -57,7 +77,7 @@ final class SettleIT {
             assertThat(holding.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
 
             // The target's own layout still lacks that fence.
-            Layout again = new MoveAttempt(move, errands, node.catalog().moves()).settle();
+            Layout again = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
             assertThat(again.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
         }
     }
