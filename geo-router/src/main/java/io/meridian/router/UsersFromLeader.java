@@ -3,6 +3,7 @@ package io.meridian.router;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
@@ -56,8 +57,13 @@ final class UsersFromLeader {
 
         @Override
         public void done(Reply reply, Replica.Shown shown) {
+            if (reply instanceof Reply.Failure refusal && refusal.kind() == FailureKind.TRYAGAIN) {
+                // The database is moving. The next question goes to its new group.
+                return;
+            }
             if (!(reply instanceof Reply.Bulk changed)) {
-                LOG.warn("{} does not tell the users of {}: {}", node(), route.name(), reply);
+                Object answer = reply instanceof Reply.Failure refusal ? refusal.line() : reply;
+                LOG.warn("{} does not tell the users of {}: {}", node(), route.name(), answer);
                 return;
             }
             try {

@@ -182,7 +182,8 @@ record Changes(CatalogKeeper keeper) {
         }
         if (survey.leaderOf(before).isEmpty()) {
             throw new RefusedException(
-                    "group " + next.id() + " has no leader: start its voters first, or see 'admin fail-over'");
+                    "group " + next.id()
+                            + " has no leader: if its voters run, try again in a moment; else start them, or see 'admin fail-over'");
         }
         List<NodeId> away = new ArrayList<>();
         for (NodeId voter : next.voters()) {

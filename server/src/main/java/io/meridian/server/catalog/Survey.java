@@ -107,8 +107,9 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
     private String awaits(Group group) {
         return leaderOf(group)
                 .flatMap(leader -> of(leader, group))
-                .filter(report -> report.getVersion() >= topology.version())
-                .map(ReplicaReport::getAwaits)
+                .map(report -> report.getVersion() >= topology.version()
+                        ? report.getAwaits()
+                        : "waits until its leader has heard of the change")
                 .orElse("waits for a leader");
     }
 
