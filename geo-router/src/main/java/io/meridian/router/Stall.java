@@ -3,7 +3,7 @@ package io.meridian.router;
 
 import java.util.function.IntSupplier;
 
-/** Whether a session's frontend holds a command that was not taken, and waits to offer it again. For the lane's thread. */
+/** Whether a session's frontend waits to offer a command again that was not taken. For the lane's thread. */
 final class Stall {
     private final Connection connection;
     private final IntSupplier owed;

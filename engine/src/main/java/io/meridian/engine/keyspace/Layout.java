@@ -44,7 +44,7 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
 
         /**
          * The epoch is written as a part of the name. So a version whose fences have none applies the same steps and
-         * saves the same bytes; it takes the fence for that of a group which it does not know, and does not wait for it.
+         * saves the same bytes; it takes the fence for that of an unknown group, and does not wait for it.
          */
         private void writeTo(ByteWriter out) {
             out.bytes(Bytes.of(epoch == 0 ? group : group + BEFORE_EPOCH + epoch));
@@ -137,7 +137,7 @@ public record Layout(long generation, String main, List<Prefix> prefixes, List<F
         return new Layout(generation, main, prefixes, all.subList(Math.max(0, all.size() - FENCES_MAX), all.size()));
     }
 
-    /** Whether this holds rather than another: by its generation, or because its fences were set anew after a fail-over. */
+    /** Whether this holds rather than another: by its generation, or by fences that were set after a fail-over. */
     public boolean supersedes(Layout other) {
         return generation == other.generation ? lastEpoch() > other.lastEpoch() : generation > other.generation;
     }
