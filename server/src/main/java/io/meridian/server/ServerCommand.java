@@ -47,7 +47,7 @@ final class ServerCommand implements Callable<Integer> {
      * words, and where there is no such file.
      *
      * <p>These words need no parser. Picocli's classes are in a format too old for the JVM's ahead-of-time cache, and
-     * loading them takes a quarter of the time until a node listens.
+     * so would be loaded and verified at each start.
      */
     static Optional<ServerCommand> usual(String... words) {
         boolean isUsual = words.length == 3
