@@ -47,7 +47,7 @@ final class RespOutput {
     private final Runnable atTurnEnd = this::turnEnded;
     private final BooleanSupplier spill = this::spill;
     private final ReplyQueue replies;
-    private final StallWatch stalls;
+    private final SilenceWatch silence;
     private Stage stage = Stage.OPEN;
     // The place of the command that is being handed to the session, and the array its words lie in.
     private ReplyQueue.@Nullable Place taking;
@@ -94,7 +94,7 @@ final class RespOutput {
         this.context = context;
         this.session = session;
         this.replies = new ReplyQueue(limits.commandsMax(), this::answered);
-        this.stalls = new StallWatch(connection, this, limits, context.executor());
+        this.silence = new SilenceWatch(connection, this, limits, context.executor());
     }
 
     // ---------------------------------------------------------------- places
@@ -455,7 +455,7 @@ final class RespOutput {
 
     /** Has the client disconnected if it must go on from now on, and does not. */
     void watch() {
-        stalls.watch();
+        silence.watch();
     }
 
     // ---------------------------------------------------------------- ends

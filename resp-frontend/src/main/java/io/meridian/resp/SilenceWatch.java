@@ -11,8 +11,8 @@ import org.slf4j.event.Level;
  * Disconnects a client that must go on and does nothing for a while: it leaves too much unread, or others wait for it.
  * For the event loop's thread.
  */
-final class StallWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+final class SilenceWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(SilenceWatch.class);
 
     private final RespConnection connection;
     private final RespOutput output;
@@ -20,7 +20,7 @@ final class StallWatch {
     private final EventExecutor loop;
     private boolean isWatching;
 
-    StallWatch(RespConnection connection, RespOutput output, RespLimits limits, EventExecutor loop) {
+    SilenceWatch(RespConnection connection, RespOutput output, RespLimits limits, EventExecutor loop) {
         this.connection = connection;
         this.output = output;
         this.limits = limits;
