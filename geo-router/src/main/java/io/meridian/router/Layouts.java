@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Which groups have the keys of each database, as this node knows it: from the topology, from a mover, or from its own
- * replicas, whichever tells the highest generation. Safe for any thread.
+ * replicas, whichever tells the {@linkplain Layout#supersedes newest}. Safe for any thread.
  */
 public final class Layouts {
     private static final Logger LOG = LoggerFactory.getLogger(Layouts.class);
@@ -101,7 +101,7 @@ public final class Layouts {
     }
 
     /**
-     * Goes by a layout that a mover tells, unless a later one is known.
+     * Goes by a layout that a mover tells, unless a later one is known, or a fail-over may have lost it.
      *
      * @param holdMillis for so long at most, the database's commands wait for the next layout; 0 lets them go on
      */
@@ -109,6 +109,12 @@ public final class Layouts {
         OfDatabase one = databases.get(database);
         if (one == null) {
             // This node's configuration lacks it, so it has no clients here.
+            return;
+        }
+        Topology topology = router.topology();
+        if (layout.generation() > topology.layoutOf(one.database).generation()
+                && topology.mayHaveLostSwitchTo(layout)) {
+            // The mover has not heard of a fail-over. The replicas, or the next mover, tell what is left of its switch.
             return;
         }
         learn(one, layout);

@@ -253,12 +253,16 @@ public final class Topology {
      * groups, which may have lost it.
      */
     public boolean mayEndMoveWith(Layout holding) {
-        MoveRecord move = record.getMove();
-        return holding.generation() <= layoutOf(move.getFrom()).generation()
-                || holding.fences().stream()
-                        .filter(fence -> fence.group().equals(move.getSource())
-                                || fence.group().equals(move.getTarget()))
-                        .allMatch(fence -> surviving(fence).equals(fence));
+        return holding.generation() <= layoutOf(record.getMove().getFrom()).generation()
+                || !mayHaveLostSwitchTo(holding);
+    }
+
+    /** Whether the source or the target of the move that led to a layout has been failed over since its switch. */
+    public boolean mayHaveLostSwitchTo(Layout layout) {
+        // A move adds the fence of its source, and then that of its target.
+        return layout.fences().reversed().stream()
+                .limit(2)
+                .anyMatch(fence -> !surviving(fence).equals(fence));
     }
 
     /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */

@@ -50,7 +50,12 @@ public final class Moves {
         return keeper.topology().move();
     }
 
-    /** Whether that move is of a database. */
+    /** Whether this node has heard of a fail-over that may have lost the switch to a layout. */
+    public boolean mayHaveLostSwitchTo(Layout layout) {
+        return keeper.topology().mayHaveLostSwitchTo(layout);
+    }
+
+    /** Whether the move that is under way is of a database. */
     public boolean isMoving(int database) {
         return underWay().filter(move -> move.getDatabase() == database).isPresent();
     }

@@ -68,12 +68,16 @@ final class MoveAttempt {
      * @return the layout that holds: the new one where an attempt has come so far, else the old one
      */
     Layout settle() throws InterruptedException {
-        // In this order: the source may serve again only once the target can no longer open, and the source's revision
-        // shows whether somebody has begun anew since.
-        ofSource.take(Step.ADOPT, from);
-        ofTarget.take(Step.ADOPT, from);
-        if (ofTarget.residence().layout().generation() > from.generation()) {
-            return released(withSourceLeft(ofTarget.residence().layout()).with(ofTarget.entry()));
+        lookAtBoth();
+        if (hasOpened()) {
+            // Once more, because another mover may have switched between the two looks.
+            lookAtBoth();
+        }
+        if (hasOpened()) {
+            Layout opened = ofTarget.residence().layout();
+            ensureLeft(opened);
+            // These entries are behind both steps of the switch, and of the groups' present epochs.
+            return released(opened.with(ofSource.entry()).with(ofTarget.entry()));
         }
         Residence left = ofSource.residence();
         if (left.layout().generation() > from.generation()
@@ -86,25 +90,30 @@ final class MoveAttempt {
     }
 
     /**
-     * The layout with which the target has opened, and a fence of the source's present epoch. Where a fail-over has
-     * lost the step by which the source gave the keys away, it takes that again: else both groups would serve them.
+     * In this order: the source may serve again only once the target can no longer open, and the source's revision
+     * shows whether somebody has begun anew since.
      */
-    private Layout withSourceLeft(Layout opened) throws InterruptedException {
-        // Once more, because another mover may have switched since the last look at the source.
+    private void lookAtBoth() throws InterruptedException {
         ofSource.take(Step.ADOPT, from);
-        if (ofSource.residence().next().generation() <= from.generation()) {
-            leaveAgain(opened);
-            return opened.with(ofSource.entry());
-        }
-        // A fence that is still good stays: a region that lags would never reach the newest entry.
-        Layout.Fence newest = ofSource.entry();
-        boolean isGood = opened.fences().stream()
-                .anyMatch(fence -> fence.group().equals(newest.group()) && fence.epoch() == newest.epoch());
-        return isGood ? opened : opened.with(newest);
+        ofTarget.take(Step.ADOPT, from);
     }
 
-    private void leaveAgain(Layout opened) throws InterruptedException {
+    private boolean hasOpened() {
+        return ofTarget.residence().layout().generation() > from.generation();
+    }
+
+    /**
+     * Has the source give the keys away once more where a fail-over has lost that step, though the target has opened:
+     * else both would serve them.
+     */
+    private void ensureLeft(Layout opened) throws InterruptedException {
+        Layout next = ofSource.residence().next();
+        if (next.generation() > opened.generation() || next.placesLike(opened)) {
+            return;
+        }
         try {
+            // It may be back at the step by which it left other keys, for a move that was given up.
+            ofSource.take(Step.STAY, from);
             ofSource.sweep();
             ofSource.take(Step.LEAVE, opened);
         } catch (Setback refused) {

@@ -152,11 +152,18 @@ public final class Mover implements AutoCloseable {
     private void carryOut(long since) throws InterruptedException {
         String failure = "";
         int attempts = 0;
+        Optional<Layout> holding = Optional.empty();
         for (MoveRecord move = ownMove().orElse(null);
                 move != null && move.getSince() == since;
                 move = ownMove().orElse(null)) {
             try {
-                attempt(move, failure);
+                // Each attempt sets later fences, which a region that lags would never reach.
+                if (holding.isEmpty() || !isLastingSwitch(move, holding.get())) {
+                    holding = attempt(move, failure);
+                }
+                if (holding.isPresent()) {
+                    end(move, holding.get(), failure);
+                }
             } catch (Setback setback) {
                 log(placeOf(move), setback);
                 moves.progress("tries again: " + setback.reason(), 0, 0);
@@ -170,8 +177,20 @@ public final class Mover implements AutoCloseable {
         }
     }
 
-    /** @param failure why the move is to be given up; empty where it is not */
-    private void attempt(MoveRecord move, String failure) throws InterruptedException {
+    private boolean isLastingSwitch(MoveRecord move, Layout holding) {
+        return hasMoved(move, holding) && !moves.mayHaveLostSwitchTo(holding);
+    }
+
+    private static boolean hasMoved(MoveRecord move, Layout holding) {
+        return holding.generation() > Topology.layoutOf(move.getFrom()).generation();
+    }
+
+    /**
+     * Gives the layout with which the move is to end; empty where it cannot yet, or has been ended.
+     *
+     * @param failure why the move is to be given up; empty where it is not
+     */
+    private Optional<Layout> attempt(MoveRecord move, String failure) throws InterruptedException {
         Layout from = Topology.layoutOf(move.getFrom());
         MoveAttempt attempt = attemptAt(move);
         Layout holding;
@@ -183,7 +202,7 @@ public final class Mover implements AutoCloseable {
             }
             // Nothing will come of this move, and it must not keep others from beginning.
             moves.end(move, from, refused.reason());
-            return;
+            return Optional.empty();
         }
         if (holding.generation() == from.generation() && failure.isEmpty() && !move.getIsCancelled()) {
             // Where replicas are limited, this node may have been given one only for the move, and still copy it.
@@ -192,7 +211,7 @@ public final class Mover implements AutoCloseable {
                         "waits until the leader of " + move.getTarget() + " has a replica of " + move.getSource(),
                         0,
                         0);
-                return;
+                return Optional.empty();
             }
             try {
                 holding = attempt.carryOut(replica(move.getSource()), replica(move.getTarget()));
@@ -206,13 +225,17 @@ public final class Mover implements AutoCloseable {
                 throw Setback.passing(failed.toString());
             }
         }
-        boolean hasMoved = holding.generation() > from.generation();
+        return Optional.of(holding);
+    }
+
+    private void end(MoveRecord move, Layout holding, String failure) throws InterruptedException {
+        boolean hasMoved = hasMoved(move, holding);
         if (move.getIsCancelled()) {
             moves.end(move, holding, hasMoved ? "the keys have moved already" : "");
             return;
         }
         if (hasMoved) {
-            attempt.requireEverywhere(holding);
+            attemptAt(move).requireEverywhere(holding);
         }
         moves.end(move, holding, hasMoved ? "" : failure);
     }

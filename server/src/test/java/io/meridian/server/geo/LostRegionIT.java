@@ -14,6 +14,7 @@ import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.Errands;
+import io.meridian.router.Layouts;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -154,6 +155,11 @@ final class LostRegionIT {
                 assertThat(Client.text(subscriber.connection().receive())).contains("heard");
             }
             assertThat(errands.awaitApplied(List.of("eu-2"), lost)).containsExactly("eu-2");
+
+            // A mover of the lost region that was only cut off tells of another switch.
+            Layouts layouts = cluster.node("eu-1").router().layouts();
+            layouts.switchTo(0, opened.moved(Bytes.of("moved:"), "ap/0").with(lost), 0);
+            assertThat(layouts.now(0).generation()).isEqualTo(opened.generation());
         }
     }
 

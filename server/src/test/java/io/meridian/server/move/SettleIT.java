@@ -32,23 +32,19 @@ final class SettleIT {
     @TempDir
     private Path folder;
 
+    /** So it is where a fail-over has lost the end of an earlier move, which was given up, and all since. */
     @Test
-    void theFenceOfASourceThatHasLostNothingStays() throws Exception {
+    void aSourceThatHasLeftOtherKeysTakesThoseBack() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
-            Serving node = cluster.node("us-1");
-            node.mover().close();
+            Serving node = nodeWhoseTargetHasOpened(cluster);
             Errands errands = node.router().errands();
             Steps ofSource = new Steps(errands, "us/0", 0);
-            Steps ofTarget = new Steps(errands, "us/1", 0);
             ofSource.take(Step.ADOPT, FROM);
-            ofTarget.take(Step.ADOPT, FROM);
-            ofTarget.take(Step.EXPECT, FROM);
-            ofSource.take(Step.LEAVE, TO);
-            ofTarget.take(Step.OPEN, TO.with(ofSource.entry()));
+            ofSource.take(Step.LEAVE, FROM.moved(Bytes.of("stays"), "us/1"));
 
-            Layout holding = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
+            var _ = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
 
-            assertThat(holding.fences()).startsWith(ofSource.entry());
+            assertThatOnlyTheMovedKeysAreRefused(errands);
         }
     }
 
@@ -56,23 +52,12 @@ final class SettleIT {
     @Test
     void aSourceThatStillServesWhatTheTargetHasOpenedLeavesAgain() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
-            Serving node = cluster.node("us-1");
-            // The node's own mover would tidy up, because its catalog knows of no move.
-            node.mover().close();
+            Serving node = nodeWhoseTargetHasOpened(cluster);
             Errands errands = node.router().errands();
-            Steps ofTarget = new Steps(errands, "us/1", 0);
-            ofTarget.take(Step.ADOPT, FROM);
-            ofTarget.take(Step.EXPECT, FROM);
-            ofTarget.take(Step.OPEN, TO);
 
             Layout holding = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
 
-            assertThat(errands.run("us/0", 0, Args.of("SET", "moved:k", "v")).reply())
-                    .isInstanceOfSatisfying(
-                            Reply.Failure.class,
-                            refusal -> assertThat(refusal.line()).startsWith("TRYAGAIN"));
-            assertThat(errands.run("us/0", 0, Args.of("SET", "stays", "v")).reply())
-                    .isEqualTo(Reply.OK);
+            assertThatOnlyTheMovedKeysAreRefused(errands);
             assertThat(holding.placesLike(TO)).isTrue();
             assertThat(holding.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
 
@@ -80,5 +65,24 @@ final class SettleIT {
             Layout again = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
             assertThat(again.fences()).extracting(Layout.Fence::group).containsExactly("us/0", "us/1");
         }
+    }
+
+    private static Serving nodeWhoseTargetHasOpened(LocalCluster cluster) throws InterruptedException {
+        Serving node = cluster.node("us-1");
+        // The node's own mover would tidy up, because its catalog knows of no move.
+        node.mover().close();
+        Steps ofTarget = new Steps(node.router().errands(), "us/1", 0);
+        ofTarget.take(Step.ADOPT, FROM);
+        ofTarget.take(Step.EXPECT, FROM);
+        ofTarget.take(Step.OPEN, TO);
+        return node;
+    }
+
+    private static void assertThatOnlyTheMovedKeysAreRefused(Errands errands) throws Exception {
+        assertThat(errands.run("us/0", 0, Args.of("SET", "moved:k", "v")).reply())
+                .isInstanceOfSatisfying(
+                        Reply.Failure.class,
+                        refusal -> assertThat(refusal.line()).startsWith("TRYAGAIN"));
+        assertThat(errands.run("us/0", 0, Args.of("SET", "stays", "v")).reply()).isEqualTo(Reply.OK);
     }
 }
