@@ -62,6 +62,11 @@ public final class Layouts {
         return of(database).now().layout();
     }
 
+    /** As {@link #now}, but waits for a switch that is just being taken, perhaps by an earlier topology. */
+    synchronized Layout afterSwitch(int database) {
+        return now(database);
+    }
+
     /** Takes over what a version of the topology says. */
     synchronized void learn(Topology topology) {
         databases.values().forEach(one -> learn(one, topology.layoutOf(one.database)));
@@ -112,8 +117,9 @@ public final class Layouts {
             return;
         }
         Topology topology = router.topology();
-        if (layout.generation() > topology.layoutOf(one.database).generation()
-                && topology.mayHaveLostSwitchTo(layout)) {
+        Layout noted = topology.layoutOf(one.database);
+        boolean isNoted = layout.generation() == noted.generation() && layout.placesLike(noted);
+        if (!isNoted && topology.mayHaveLostSwitchTo(layout)) {
             // The mover has not heard of a fail-over. The replicas, or the next mover, tell what is left of its switch.
             return;
         }

@@ -317,7 +317,7 @@ public final class Router {
             }
         }
         for (Database database : credentials.catalog().databases()) {
-            Layout layout = layouts.now(database.id());
+            Layout layout = layouts.afterSwitch(database.id());
             if (layout.groups().stream()
                     .map(GroupId::parse)
                     .anyMatch(group -> epochOf(group, now) > epochOf(group, before))) {

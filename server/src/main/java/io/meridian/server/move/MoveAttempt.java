@@ -107,9 +107,16 @@ final class MoveAttempt {
      * else both would serve them.
      */
     private void ensureLeft(Layout opened) throws InterruptedException {
-        Layout next = ofSource.residence().next();
-        if (next.generation() > opened.generation() || next.placesLike(opened)) {
+        Residence source = ofSource.residence();
+        if (source.layout().generation() > from.generation()
+                || source.next().generation() > opened.generation()
+                || source.next().placesLike(opened)) {
             return;
+        }
+        // Voters that were cut off and failed over go on answering: their mover must not undo what came after it.
+        var _ = moves.askAround();
+        if (moves.mayHaveLostSwitchTo(opened.with(ofSource.entry()).with(ofTarget.entry()))) {
+            throw Setback.passing("a group of the move has been failed over");
         }
         try {
             // It may be back at the step by which it left other keys, for a move that was given up.

@@ -48,6 +48,23 @@ final class SettleIT {
         }
     }
 
+    /** So a mover finds it whose target was cut off and failed over, when another move has ended since. */
+    @Test
+    void aSourceThatHasEndedAnotherMoveIsLeftAlone() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = nodeWhoseTargetHasOpened(cluster);
+            Errands errands = node.router().errands();
+            Layout other = FROM.moved(Bytes.of("other:"), "us/1");
+            Steps ofSource = new Steps(errands, "us/0", 0);
+            ofSource.take(Step.ADOPT, other);
+
+            var _ = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
+
+            ofSource.take(Step.ADOPT, FROM);
+            assertThat(ofSource.residence().next()).isEqualTo(other);
+        }
+    }
+
     /** So it is where a fail-over has lost the source's step, and the target has kept its own. */
     @Test
     void aSourceThatStillServesWhatTheTargetHasOpenedLeavesAgain() throws Exception {
