@@ -117,7 +117,11 @@ public final class Layouts {
             return;
         }
         Topology topology = router.topology();
-        Layout noted = topology.layoutOf(one.database);
+        // After a restore, a move begins from a later layout than the catalog has for the database.
+        Layout noted = topology.move()
+                .filter(move -> move.getDatabase() == database)
+                .map(move -> Topology.layoutOf(move.getFrom()))
+                .orElseGet(() -> topology.layoutOf(one.database));
         boolean isNoted = layout.generation() == noted.generation() && layout.placesLike(noted);
         if (!isNoted && topology.mayHaveLostSwitchTo(layout)) {
             // The mover has not heard of a fail-over. The replicas, or the next mover, tell what is left of its switch.
