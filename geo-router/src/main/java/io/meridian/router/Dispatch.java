@@ -75,6 +75,7 @@ final class Dispatch {
         writing = false;
         isPutOff = false;
         ReplySink refusals = to;
+        boolean isAllowed = false;
         try {
             Command command = router.commands().require(line);
             if (login.isTooEarly(command)) {
@@ -86,6 +87,7 @@ final class Dispatch {
             login.check(command, line);
             Args args = login.prepared(command, line);
             subscriptions.check(command.spec());
+            isAllowed = true;
             if (router.sessions().rules().pauses().isAny() && isPaused(command)) {
                 return putOff();
             }
@@ -114,9 +116,20 @@ final class Dispatch {
             }
             return run(command, args, sink);
         } catch (CommandException refused) {
+            // What is not allowed, Redis refuses too; but without a leader this node may not know the users yet.
+            if ((isAllowed || RouterErrors.isUnheard(refused.reply())) && isWatch(line)) {
+                transactions.watchRefused();
+            }
             refuse(line, refused.reply(), refusals);
             return true;
         }
+    }
+
+    private boolean isWatch(Args line) {
+        return router.commands()
+                .find(line)
+                .filter(command -> command.spec().has(Flag.WATCHES))
+                .isPresent();
     }
 
     private boolean scatter(Scatter parts) {

@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.apply.ReadExecution;
@@ -81,6 +82,8 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         long generation;
         // Of keys that are about to be watched.
         long comingBytes;
+        // Whether keys that the client wanted watched are not: it may not have looked at the reply of WATCH.
+        boolean hasFailed;
 
         boolean has(int number, Bytes key) {
             return watches.contains(new Transaction.Watch(number, key, 0));
@@ -196,6 +199,11 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         }
     }
 
+    /** Notes that a WATCH was refused for a reason that Redis does not have: the next EXEC will apply nothing. */
+    void watchRefused() {
+        watched.hasFailed = true;
+    }
+
     void reset() {
         multi = null;
         forgetWatches();
@@ -253,8 +261,12 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
         if (queued.isSpoiled()) {
             return new Reply.Failure("EXECABORT Transaction discarded because of previous errors.");
         }
-        if (!kept.watches.isEmpty() && kept.generation != login.generation()) {
+        if (!kept.watches.isEmpty() && (kept.hasFailed || kept.generation != login.generation())) {
             return Reply.NIL_ARRAY;
+        }
+        if (kept.hasFailed) {
+            // Not nil: a pool may have handed the connection to somebody who watches nothing, and expects no nil.
+            return Errors.execAborted("a WATCH before it has failed, nothing was applied");
         }
         queued.forbid(login);
         if (queued.isRepeatable()) {
@@ -369,6 +381,7 @@ final class Transactions implements Session.Transacting, Routing.Transacted {
 
     private static Reply note(Reply versions, Args line, int number, Watched into) {
         if (!(versions instanceof Reply.Array array)) {
+            into.hasFailed = true;
             return versions;
         }
         for (int i = 0; i < array.items().size(); i++) {

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Timeout;
 /** What waits inside a transaction, and what is watched before it. */
 @Timeout(60)
 class RespTransactionTest {
+    private static final String WATCH_FAILED =
+            "-EXECABORT Transaction discarded because of: a WATCH before it has failed, nothing was applied";
+
     private final RespFixture resp = RespFixture.locked();
 
     @AfterEach
@@ -49,18 +52,22 @@ class RespTransactionTest {
         String ahead = LoneNode.tokens().write(new SessionToken(List.of(new SessionToken.Seen("us/0", 7, 2))));
         try (RawClient client = resp.login();
                 RawClient other = resp.login()) {
-            client.lines("MERIDIAN SYNC " + ahead + " 1", "WATCH k", "MULTI", "PING", "DISCARD", "PING");
+            client.lines("MERIDIAN SYNC " + ahead + " 1", "WATCH k", "PING");
 
             assertThat(client.readLine()).isEqualTo("-ERR not fresh after 1 ms");
             assertThat(client.readLine())
                     .isEqualTo("-CLUSTERDOWN no leader of group us/0 answered in time, nothing was applied");
-            assertThat(client.readUntil("+PONG\r\n")).isEqualTo("+OK\r\n+QUEUED\r\n+OK\r\n+PONG\r\n");
+            assertThat(client.readLine()).isEqualTo("+PONG");
 
-            // What it waited for comes at last: it is not watched after all.
+            // What it waited for comes at last. A client that has not looked at the reply counts on its watch.
             other.lines("SET k 1");
             other.readUntil("+OK\r\n");
             other.lines("SET k 2");
             other.readUntil("+OK\r\n");
+            client.lines("MULTI", "SET k mine", "EXEC");
+            assertThat(client.readUntil("+QUEUED\r\n")).isEqualTo("+OK\r\n+QUEUED\r\n");
+            assertThat(client.readLine()).isEqualTo(WATCH_FAILED);
+
             client.lines("MULTI", "GET k", "EXEC");
             assertThat(client.readUntil("$1\r\n2\r\n")).isEqualTo("+OK\r\n+QUEUED\r\n*1\r\n$1\r\n2\r\n");
         }
@@ -130,6 +137,30 @@ class RespTransactionTest {
             assertThat(client.readLine()).isEqualTo("-EXECABORT Transaction discarded because of previous errors.");
             assertThat(client.readUntil("10\r\n")).isEqualTo("$2\r\n10\r\n");
         }
+    }
+
+    @Test
+    void noTransactionRunsWithoutTheWatchThatWasRefused() {
+        String tooLong = "WATCH " + "k".repeat(3000);
+        try (RespFixture small = new RespFixture(LoneNode.open(2100), RespFixture.LIMITS);
+                RawClient client = small.connect()) {
+            assertThat(execAfter(client, tooLong)).isEqualTo(WATCH_FAILED);
+            assertThat(execAfter(client, "WATCH a", tooLong)).isEqualTo("*-1");
+            assertThat(execAfter(client, tooLong, "WATCH a")).isEqualTo("*-1");
+
+            assertThat(execAfter(client, tooLong, "UNWATCH")).isEqualTo("*1");
+            assertThat(client.readLine()).isEqualTo(":1");
+            // Redis refuses this one, too, and goes on.
+            assertThat(execAfter(client, "WATCH")).isEqualTo("*1");
+            assertThat(client.readLine()).isEqualTo(":2");
+        }
+    }
+
+    /** Sends commands and a transaction behind them, and returns the first line of its reply. */
+    private static String execAfter(RawClient client, String... commands) {
+        client.lines(commands).lines("MULTI", "INCR n", "EXEC");
+        client.readUntil("+QUEUED\r\n");
+        return client.readLine();
     }
 
     @Test
