@@ -30,13 +30,18 @@ public final class DatabaseWalk implements AutoCloseable {
         return state.read(_ -> cursor.take());
     }
 
+    /** About how many bytes of heap the walk keeps beside the node's account of its memory. */
+    public long keptBytes() {
+        return state.read(_ -> cursor.keptBytes());
+    }
+
     /** Throws IllegalStateException, with the reason for an operator, where the walk cannot go on. */
     public void check() {
         if (mustGiveWay) {
             throw new IllegalStateException("the node could put off its next snapshot no longer");
         }
-        if (state.isLoading()) {
-            // The walk would keep the state that was let go of to make room.
+        if (!state.read(cursor::isOf)) {
+            // The walk would keep all of the old state beside the new one.
             throw new IllegalStateException("the node's replica receives a copy");
         }
     }

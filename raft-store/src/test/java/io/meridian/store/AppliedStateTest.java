@@ -3,10 +3,12 @@ package io.meridian.store;
 
 import static io.meridian.engine.command.Family.GENERIC;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.CommandTable;
@@ -69,6 +71,17 @@ final class AppliedStateTest {
             keys.put(MADE, new StringValue(Bytes.of(read)), KeyspaceView.NEVER);
             return Reply.OK;
         };
+    }
+
+    @Test
+    void aWalkEndsWhenACopyHasReplacedItsState() {
+        try (DatabaseWalk walk = new DatabaseWalk(state, state.beginWalk(0).orElseThrow())) {
+            walk.check();
+
+            state.replace(new GroupState(AllCommands.TABLE), 5);
+
+            assertThatThrownBy(walk::check).hasMessageContaining("receives a copy");
+        }
     }
 
     /** The load may fail, and the node's other groups go on. */

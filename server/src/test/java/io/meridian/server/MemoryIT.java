@@ -4,6 +4,7 @@ package io.meridian.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.Rest;
 import io.meridian.server.testing.ServerProcess;
@@ -14,6 +15,10 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +32,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a small heap, started by the launcher of the distribution, that clients fill. */
 final class MemoryIT {
@@ -36,6 +44,7 @@ final class MemoryIT {
             Path.of("target", "meridian", "bin", "meridian").toAbsolutePath();
     private static final Pattern RESP = Pattern.compile(" RESP [^ ]*:([0-9]+),");
     private static final Pattern REST = Pattern.compile(" REST [^ ]*:([0-9]+),");
+    private static final Pattern ADMIN = Pattern.compile(", admin [0-9.]+:([0-9]+)");
     private static final String REFUSED = "-OOM command not allowed when used memory > 'maxmemory'.";
     private static final Bytes VALUE = Bytes.of(new byte[1 << 20]);
 
@@ -71,6 +80,51 @@ final class MemoryIT {
             assertThat(set(client, taken)).isEqualTo("OK");
             assertThat(Long.parseLong(memory(client).get("used_memory_peak"))).isGreaterThan(90L << 20);
         }
+    }
+
+    /** The old values and the new ones together are more than the heap. */
+    @ParameterizedTest
+    @ValueSource(strings = {"overwritten", "flushed", "removed"})
+    void anExportGivesWayWhereAFullNodeIsWrittenAnew(String how) throws Exception {
+        try (ServerProcess node = start("anonymous-database: default\n");
+                Client client = client(node);
+                HttpClient http = HttpClient.newHttpClient()) {
+            for (int i = 0; i < 210; i++) {
+                assertThat(set(client, i)).isEqualTo("OK");
+            }
+            fetch(http, node, 0);
+
+            if (how.equals("flushed")) {
+                assertThat(client.run("FLUSHALL")).isEqualTo("OK");
+            } else if (how.equals("removed")) {
+                IntStream.range(0, 210).forEach(i -> client.run("DEL k" + i));
+                // The walk finds no live key, and takes all old ones at once.
+                IntStream.range(1, 10).forEach(piece -> fetch(http, node, piece));
+            }
+            for (int i = 0; i < 210; i++) {
+                assertThat(set(client, i)).as("value %d", i).isEqualTo("OK");
+            }
+
+            Await.until(
+                    "it is given up", () -> order(http, node, "export?run=slow").contains("given up"));
+            assertThat(order(http, node, "export?run=slow")).contains("the node has no memory to keep");
+        }
+    }
+
+    private static void fetch(HttpClient http, ServerProcess node, int piece) {
+        String order = "export-piece?run=slow&piece=" + piece;
+        Await.until(order + " is answered", () -> order(http, node, order).startsWith("base64:"));
+    }
+
+    private static String order(HttpClient http, ServerProcess node, String order) {
+        String url = "http://127.0.0.1:" + port(node, ADMIN) + "/" + order;
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .header("Authorization", "Bearer none")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     /** What a database knows of such requests stays when all its keys go. */

@@ -58,9 +58,19 @@ public final class DatabaseCursor {
         return residence == null ? layout.generation() == 0 : !layout.givesMore(group, residence.next());
     }
 
+    /** Whether this walks that state, and not one that it has replaced. */
+    public boolean isOf(GroupState current) {
+        return state == current;
+    }
+
     /** How many keys there were, ended ones included. */
     public long keyCount() {
         return keys.keyCount();
+    }
+
+    /** See {@link KeysSnapshot#keptBytes}; needs the group's shared lock. */
+    public long keptBytes() {
+        return keys.keptBytes();
     }
 
     /** Takes the next keys; false when there are none left. Needs the group's shared lock, for some microseconds. */

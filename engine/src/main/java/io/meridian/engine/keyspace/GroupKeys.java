@@ -512,6 +512,7 @@ public final class GroupKeys {
         NumberedKeys keys = at(database, number);
         if (keys != none) {
             memory.add(-keys.memoryBytes());
+            keys.isDropped = true;
             databases[database][number] = null;
         }
     }

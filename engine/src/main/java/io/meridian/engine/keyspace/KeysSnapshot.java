@@ -18,6 +18,8 @@ public final class KeysSnapshot {
     private final List<Object> taken = new ArrayList<>();
     private int current;
     private int takenFrom;
+    // Of the saved keys among those taken, which may be all that were removed meanwhile.
+    private long takenSavedBytes;
 
     KeysSnapshot(List<SnapshotPart> parts, long keyCount) {
         this.parts = parts;
@@ -36,13 +38,27 @@ public final class KeysSnapshot {
      */
     public boolean take(int byteBudget) {
         taken.clear();
+        takenSavedBytes = 0;
         while (taken.isEmpty() && current < parts.size()) {
             takenFrom = current;
-            if (!parts.get(current).take(byteBudget, taken)) {
+            SnapshotPart part = parts.get(current);
+            long kept = part.keptBytes();
+            if (!part.take(byteBudget, taken)) {
                 current++;
             }
+            takenSavedBytes = kept - part.keptBytes();
         }
         return !taken.isEmpty();
+    }
+
+    /**
+     * About how many bytes of heap this walk keeps that the group's account no longer has: keys as they were before
+     * they were changed, removed or flushed. A changed collection counts whole, although it shares elements with the
+     * live one; a key that changes after it was taken does not count. Needs the group's shared lock.
+     */
+    public long keptBytes() {
+        return takenSavedBytes
+                + parts.stream().mapToLong(SnapshotPart::keptBytes).sum();
     }
 
     /** How many keys were taken last. */
@@ -117,6 +133,7 @@ public final class KeysSnapshot {
     public void close() {
         parts.forEach(SnapshotPart::detach);
         taken.clear();
-        current = parts.size();
+        takenSavedBytes = 0;
+        parts.clear();
     }
 }

@@ -19,6 +19,7 @@ final class SnapshotPart {
     private final KeyTable saved;
     // The lowest tag that is not taken yet.
     private long next;
+    private long savedBytes;
 
     SnapshotPart(int database, int number, NumberedKeys keys) {
         this.database = database;
@@ -34,7 +35,7 @@ final class SnapshotPart {
             return;
         }
         Object old = keys.table.find(tag, key);
-        saved.add(tag, old == null ? Entry.absent(key) : Slot.frozen(old));
+        save(tag, old == null ? Entry.absent(key) : Slot.frozen(old));
     }
 
     /**
@@ -47,13 +48,28 @@ final class SnapshotPart {
         }
         Object kept = saved.find(tag, key);
         if (kept instanceof Entry entry && entry.isAbsent()) {
-            saved.remove(tag, key);
+            forget(tag, entry);
         } else if (kept == null) {
             Object old = keys.table.find(tag, key);
             if (old != null) {
-                saved.add(tag, Slot.frozen(old));
+                save(tag, Slot.frozen(old));
             }
         }
+    }
+
+    private void save(int tag, Object slot) {
+        saved.add(tag, slot);
+        savedBytes += Slot.memoryBytes(slot);
+    }
+
+    private void forget(int tag, Object slot) {
+        saved.remove(tag, Slot.key(slot));
+        savedBytes -= Slot.memoryBytes(slot);
+    }
+
+    /** See {@link KeysSnapshot#keptBytes}. */
+    long keptBytes() {
+        return savedBytes + (keys.isDropped ? keys.memoryBytes() : 0);
     }
 
     /** How many keys are saved or noted as absent; for tests. */
@@ -113,8 +129,7 @@ final class SnapshotPart {
             taken.add(walk.slot());
         }
         for (Object slot : taken) {
-            Bytes key = Slot.key(slot);
-            saved.remove(saved.tagOf(key), key);
+            forget(saved.tagOf(Slot.key(slot)), slot);
             if (!(slot instanceof Entry entry && entry.isAbsent())) {
                 into.add(slot);
             }

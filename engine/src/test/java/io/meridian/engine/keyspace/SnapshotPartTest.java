@@ -64,6 +64,34 @@ class SnapshotPartTest {
         snapshot.close();
     }
 
+    @Test
+    void tellsWhatItKeepsBesideTheAccount() {
+        for (int i = 0; i < 1000; i++) {
+            put("key" + i, "old");
+        }
+        long all = keys.memoryBytes();
+        KeysSnapshot snapshot = keys.beginSnapshot();
+        assertThat(snapshot.keptBytes()).isZero();
+
+        put("short-lived", "v");
+        remove("short-lived");
+        for (int i = 0; i < 1000; i += 2) {
+            put("key" + i, "new");
+            remove("key" + (i + 1));
+        }
+        assertThat(snapshot.keptBytes()).isEqualTo(all);
+        assertThat(snapshot.take(Integer.MAX_VALUE)).isTrue();
+        assertThat(snapshot.keptBytes()).as("while they are written").isEqualTo(all);
+        assertThat(snapshot.take(Integer.MAX_VALUE)).isFalse();
+        assertThat(snapshot.keptBytes()).isZero();
+
+        long left = keys.memoryBytes();
+        keys.clear(0, 0);
+        assertThat(snapshot.keptBytes()).isEqualTo(left).isPositive();
+        snapshot.close();
+        assertThat(snapshot.keptBytes()).isZero();
+    }
+
     private void put(String key, String value) {
         keys.keyspace(0, 0, 0, 0).put(Bytes.of(key), new StringValue(Bytes.of(value)), KeyspaceView.NEVER);
     }

@@ -60,6 +60,15 @@ public final class Exports implements AutoCloseable {
     /** How long an export waits for its replica to have all that was acknowledged. */
     private static final long FRESH_MILLIS = 5_000;
 
+    /** Old values may always take so much of the heap. */
+    private static final int KEPT_PERCENT = 5;
+
+    /** More of them are kept while they and the node's keys take no more of the heap than this. */
+    private static final int HELD_PERCENT_MAX = 75;
+
+    /** How often an export that waits for its client looks whether it may go on. */
+    private static final long CHECK_MILLIS = 20;
+
     private static final long ANSWER_MILLIS = 250;
     private static final long PAUSE_MILLIS = 2;
 
@@ -195,7 +204,7 @@ public final class Exports implements AutoCloseable {
     }
 
     /** One export. */
-    private static final class Run {
+    private final class Run {
         final String name;
         final Thread thread = Thread.ofPlatform().daemon().name("export").unstarted(this::write);
 
@@ -253,7 +262,7 @@ public final class Exports implements AutoCloseable {
 
         private void write() {
             try {
-                offer(Outcome.done(encoded(writeGroups())));
+                offer(Outcome.done(encoded(writeGroups())), () -> {});
             } catch (IllegalStateException stop) {
                 fail(String.valueOf(stop.getMessage()));
             } catch (RuntimeException | Error failed) { // Whatever it is, the one who fetches must hear of it.
@@ -279,8 +288,8 @@ public final class Exports implements AutoCloseable {
                     DatabaseCursor cursor = walk.cursor();
                     long total = rdb.keys() + cursor.keyCount();
                     rdb.write(replica.group(), cursor, walk::take, piece -> {
-                        walk.check();
-                        offer(Outcome.underWay(encoded(piece)).at(rdb.keys(), total));
+                        Outcome next = Outcome.underWay(encoded(piece)).at(rdb.keys(), total);
+                        offer(next, () -> check(walk));
                     });
                     libraries = indexes.isEmpty() ? cursor.libraries().size() : libraries;
                     indexes.add(cursor.index());
@@ -332,11 +341,27 @@ public final class Exports implements AutoCloseable {
                     "this node was busy with a snapshot, a digest or another export for " + FETCH_SECONDS + " s");
         }
 
-        private void offer(Outcome piece) {
+        /** The client sets the pace of the walk, so others may write all keys anew while it keeps the old ones. */
+        private void check(DatabaseWalk walk) {
+            walk.check();
+            long percentBytes = Runtime.getRuntime().maxMemory() / 100;
+            long kept = walk.keptBytes();
+            if (kept > KEPT_PERCENT * percentBytes && kept + store.memoryBytes() > HELD_PERCENT_MAX * percentBytes) {
+                throw new IllegalStateException("the node has no memory to keep what was changed meanwhile: export"
+                        + " when less is written, or from a node with more heap");
+            }
+        }
+
+        /** Waits until there is room for a piece; the check runs first, and again and again meanwhile. */
+        private void offer(Outcome piece, Runnable check) {
+            long begunNanos = System.nanoTime();
             try {
-                if (!ahead.offer(piece, FETCH_SECONDS, TimeUnit.SECONDS)) {
-                    throw notFetched();
-                }
+                do {
+                    check.run();
+                    if (System.nanoTime() - begunNanos > TimeUnit.SECONDS.toNanos(FETCH_SECONDS)) {
+                        throw notFetched();
+                    }
+                } while (!ahead.offer(piece, CHECK_MILLIS, TimeUnit.MILLISECONDS));
             } catch (InterruptedException _) {
                 throw stopping();
             }
