@@ -178,7 +178,7 @@ final class Login implements Session.Authentication, Multi.Guard {
     }
 
     private static boolean runsWithoutUsers(Spec command) {
-        return command.has(Flag.NO_AUTH) || command.has(Flag.DIAGNOSES);
+        return command.has(Flag.NO_AUTH) || command.has(Flag.DIAGNOSES) || command.has(Flag.FRAMES_TRANSACTION);
     }
 
     /** Refuses a command that the session may not run. */

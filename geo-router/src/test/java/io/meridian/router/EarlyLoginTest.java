@@ -120,6 +120,27 @@ final class EarlyLoginTest {
         assertThat(client.replies).endsWith(Reply.OK);
     }
 
+    /** A pipeline is sent whole, whatever its first commands are answered. */
+    @Test
+    void aTransactionIsNotTornWhereTheUsersBecomeKnownInItsMiddle() {
+        replica.serve(false);
+        Client client = new Client(start());
+        assertThat(client.session.execute(Args.of("WATCH", "a"), client.replies::add))
+                .isFalse();
+        time.pass(REQUEST_MILLIS);
+        client.send("WATCH a");
+        client.send("MULTI");
+
+        replica.serve(true);
+        client.send("SET a 1");
+        client.send("EXEC");
+
+        assertThat(client.replies).hasSize(4);
+        assertThat(client.replies.get(0).toString()).contains("CLUSTERDOWN");
+        assertThat(client.replies.subList(1, 3)).containsExactly(Reply.OK, Reply.QUEUED);
+        assertThat(client.replies.get(3).toString()).contains("a WATCH before it has failed");
+    }
+
     /** Who may watch others, or change the node, is not known either. */
     @Test
     void onlyWhatTellsOfTheNodeIsAnsweredBeforeThat() {

@@ -78,6 +78,11 @@ public enum Flag {
     AUDITED,
     /** Notes the versions of its keys, which another node may have to tell: WATCH. */
     WATCHES,
+    /**
+     * Opens or discards a transaction, and so runs also while the node does not know who may come in: if it were
+     * refused then, the commands behind it could still be taken, as ones of another kind than their client meant.
+     */
+    FRAMES_TRANSACTION,
     /** Nodes send it to each other. To clients it is unknown. */
     FROM_NODES;
 

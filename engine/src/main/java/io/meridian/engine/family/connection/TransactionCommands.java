@@ -5,6 +5,7 @@ import static io.meridian.engine.command.Family.TRANSACTIONS;
 import static io.meridian.engine.command.Flag.ALLOW_BUSY;
 import static io.meridian.engine.command.Flag.ENDS_TRANSACTION;
 import static io.meridian.engine.command.Flag.FAST;
+import static io.meridian.engine.command.Flag.FRAMES_TRANSACTION;
 import static io.meridian.engine.command.Flag.LOADING;
 import static io.meridian.engine.command.Flag.NEEDS_CONNECTION;
 import static io.meridian.engine.command.Flag.NOSCRIPT;
@@ -31,7 +32,7 @@ import java.util.List;
 public final class TransactionCommands {
     private static final Flag[] QUICK = {NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY};
     private static final Flag[] AT_ONCE = {
-        NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI, UNORDERED
+        NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI, UNORDERED, FRAMES_TRANSACTION
     };
     private static final Flag[] WATCH = {
         NEEDS_CONNECTION, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI, WATCHES
