@@ -324,7 +324,7 @@ final class GroupTimeSimulationTest {
             private long asleepFrom;
             private long asleepUntil;
             private long sleptMicros;
-            // Until a question asked since then is answered: its clock is behind, and it cannot know.
+            // Until a question asked since then is answered promptly: its clock is behind, and it cannot know how far.
             private boolean hasSlept;
 
             @SuppressWarnings("NullAway") // All are set by start.
@@ -420,7 +420,7 @@ final class GroupTimeSimulationTest {
                             ClockDistance measured = ClockDistance.measure(distance, asked, clock.read(), shown);
                             distance = measured;
                             if (isAnswer) {
-                                hasSlept &= askedAt < asleepUntil;
+                                hasSlept &= askedAt < asleepUntil || !measured.isExact();
                                 group.aheadMillis(ahead);
                                 group.follow(
                                         time + measured.thereAtLeast(clock.micros()) - shown, measured.widthMicros());
