@@ -17,6 +17,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A group whose nodes come and go while the wall clock of one of them is wrong, in ever other ways: keys end by true
@@ -40,6 +42,12 @@ final class GroupTimeSimulationTest {
     private static final long EARLY_MAX = 400_000;
     /** After all machines have slept together, most clocks must tell so for a while before they are believed. */
     private static final long WAKING = 3 * SECOND;
+    /** An answer that comes so soon after its question is prompt. */
+    private static final long PROMPT = 500_000;
+    /** The election timeout: the others elect no new leader for one that is silent no longer. */
+    private static final long NAP_MAX = 1_500_000;
+    /** Up to half a second that a leader slept is made up for slowly; clocks that agree may differ by a tenth. */
+    private static final long EARLY_AFTER_NAPS_MAX = 600_000;
 
     @Test
     void keysEndInTimeWhicheverClockIsWrong() {
@@ -49,8 +57,26 @@ final class GroupTimeSimulationTest {
         }
     }
 
-    /** @param dueMicros when it ends by true time */
-    private record Key(long endMillis, long dueMicros, String set) {}
+    /** In these runs the first answer to a machine that slept is seconds late. */
+    @ParameterizedTest
+    @ValueSource(longs = {2298731285173896385L, 800820628335612306L})
+    void aMachineThatSleptKnowsTheTimeWithTheFirstPromptAnswer(long seed) {
+        new Simulation(seed).run();
+    }
+
+    @Test
+    void aLeaderThatSleptAndStillLeadsIsWrongWithinBounds() {
+        long first = Long.getLong("seed", System.nanoTime());
+        for (int i = 0; i < RUNS; i++) {
+            new Simulation(first + i * SEED_STEP).runWithNaps();
+        }
+    }
+
+    /**
+     * @param dueMicros when it ends by true time
+     * @param earlyMax how much earlier it may be gone, in microseconds
+     */
+    private record Key(long endMillis, long dueMicros, long earlyMax, String set) {}
 
     private static final class Simulation {
         private final long seed;
@@ -72,6 +98,9 @@ final class GroupTimeSimulationTest {
         private boolean leads;
         // True while nobody can know yet that all have slept.
         private boolean isWaking;
+        // How long the leader slept, while it may not know that yet; else 0.
+        private long napMicros;
+        private long earlyMax = EARLY_MAX;
 
         private record Event(long atMicros, long number, Runnable action) {}
 
@@ -108,13 +137,42 @@ final class GroupTimeSimulationTest {
                     case 17 -> allSleep();
                     default -> {}
                 }
-                compare();
-                if (leads && random.nextInt(pause) == 0) {
-                    write();
-                    set();
-                }
-                check();
+                work();
             }
+        }
+
+        /** The leader's machine stands still now and then, too briefly for an election. */
+        void runWithNaps() {
+            earlyMax = EARLY_AFTER_NAPS_MAX;
+            elect();
+            for (int nap = 0; nap < 10; nap++) {
+                workFor(5 * SECOND);
+                while (!leads || !nodes.stream().allMatch(Node::isPrompt)) {
+                    workFor(TICK);
+                }
+                napMicros = random.nextLong(NAP_MAX);
+                Objects.requireNonNull(leader).sleep(napMicros);
+                pass(napMicros);
+                work();
+                workFor(WAKING);
+                napMicros = 0;
+            }
+        }
+
+        private void workFor(long micros) {
+            for (long end = now + micros; now < end; ) {
+                pass(TICK);
+                work();
+            }
+        }
+
+        private void work() {
+            compare();
+            if (leads && random.nextInt(pause) == 0) {
+                write();
+                set();
+            }
+            check();
         }
 
         /** The nodes tell each other what their clocks show. */
@@ -180,6 +238,7 @@ final class GroupTimeSimulationTest {
          */
         private boolean isKeptWithout(@Nullable Node node) {
             return !isWaking
+                    && napMicros == 0
                     && nodes.stream()
                             .anyMatch(other -> other != node
                                     && other.isHeard()
@@ -280,15 +339,17 @@ final class GroupTimeSimulationTest {
                 keys.add(new Key(
                         isDate ? due / 1_000 + aheadMillis : lastMillis + lifeMillis,
                         due,
+                        isDate ? earlyMax : earlyMax + napMicros,
                         (isDate ? "PXAT" : "PX") + " at " + now));
             }
         }
 
         /** On each node that serves: what the leader shows gone is forgotten then. */
         private void check() {
-            long lateMax = isWaking ? Long.MAX_VALUE : LATE_MAX;
             for (Node node : nodes) {
-                if (node.group.isSet() && (node == leader ? leads : !node.hasSlept)) {
+                if (node.group.isSet() && (node != leader || leads)) {
+                    boolean mayBeBehind = isWaking || (node != leader && node.hasSlept);
+                    long lateMax = mayBeBehind ? Long.MAX_VALUE : LATE_MAX + napMicros;
                     long shownMillis = Math.max(lastMillis, node.group.millis());
                     for (Key key : keys) {
                         boolean isShown = key.endMillis > shownMillis;
@@ -296,7 +357,7 @@ final class GroupTimeSimulationTest {
                                 .as(
                                         "µs that %s is %s on %s at %s, seed %s",
                                         key, isShown ? "shown too long" : "gone too early", node.name, now, seed)
-                                .isLessThanOrEqualTo(isShown ? lateMax : EARLY_MAX);
+                                .isLessThanOrEqualTo(isShown ? lateMax : key.earlyMax);
                     }
                 }
             }
@@ -420,7 +481,7 @@ final class GroupTimeSimulationTest {
                             ClockDistance measured = ClockDistance.measure(distance, asked, clock.read(), shown);
                             distance = measured;
                             if (isAnswer) {
-                                hasSlept &= askedAt < asleepUntil || !measured.isExact();
+                                hasSlept &= askedAt < asleepUntil || now - askedAt > PROMPT;
                                 group.aheadMillis(ahead);
                                 group.follow(
                                         time + measured.thereAtLeast(clock.micros()) - shown, measured.widthMicros());
