@@ -11,12 +11,14 @@ import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
 import io.meridian.store.Replica;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,12 +57,28 @@ final class BrokenReplicaIT {
     private static final List<String> PAGES =
             List.of("/livez", "/readyz", "/readyz?sync&timeout=100ms", "/metrics", "/nothing");
 
+    /** Orders that come to an end by themselves. */
+    private static final List<String> ORDERS = List.of(
+            "topology",
+            "databases",
+            "databases?replicas",
+            "replicas",
+            "doctor",
+            "backups",
+            "verify?run=1",
+            "backup?run=2",
+            "export?database=default&run=3",
+            "hand-over",
+            "balance?dry-run",
+            "switch-over?from=us&to=eu&dry-run",
+            "fail-over?from=us&to=eu&dry-run");
+
     @TempDir
     private Path folder;
 
     @Test
     void aReplicaThatStoppedInsideAnEntryLeavesNoQuestionOpen() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+        try (LocalCluster cluster = LocalCluster.start(withBackups(PLAN), folder)) {
             cluster.awaitLeader("us");
             stopInsideAnEntry(cluster.replica("us-1", "us"));
             Await.until(
@@ -76,13 +94,15 @@ final class BrokenReplicaIT {
             assertThat(answers.get("/readyz?sync&timeout=100ms"))
                     .startsWith("503 [-]sync the replica of group us/0 has stopped");
             assertThat(answers.get("DBSIZE")).startsWith("-CLUSTERDOWN ");
+            assertThat(answers.get("doctor")).contains("replica-stopped");
+            assertThat(answers.get("verify?run=1")).contains("not compared");
         }
     }
 
     @Test
     void aReplicaThatNeverCaughtUpLeavesNoQuestionOpen() throws Exception {
         ClusterPlan three = ClusterPlan.oneRegion(3).with("timeouts: {request: 1s}");
-        try (LocalCluster cluster = LocalCluster.start(three, folder, List.of("us-1"))) {
+        try (LocalCluster cluster = LocalCluster.start(withBackups(three), folder, List.of("us-1"))) {
             Map<String, String> answers = answers(cluster);
 
             assertThat(answers.get("DBSIZE"))
@@ -91,7 +111,13 @@ final class BrokenReplicaIT {
             assertThat(answers.get("MERIDIAN DIGEST")).containsPattern("\\[us/0, 0, [0-9a-f]{32}]");
             assertThat(answers.get("/livez")).startsWith("200 ");
             assertThat(answers.get("/readyz")).startsWith("503 ").contains("[-]group us/0 is new here");
+            assertThat(answers.get("backup?run=2")).contains("does not catch up with a leader");
+            assertThat(answers.get("replace-node")).startsWith("202 ").contains("waits for a leader");
         }
+    }
+
+    private ClusterPlan withBackups(ClusterPlan plan) throws IOException {
+        return plan.with("backup: {folder: " + Files.createDirectory(folder.resolve("saved")) + "}");
     }
 
     /** Puts a read where only writes may be. No router does that, and a replica that meets it must stop. */
@@ -114,6 +140,7 @@ final class BrokenReplicaIT {
     private static Map<String, String> answers(LocalCluster cluster) throws IOException, InterruptedException {
         Map<String, String> answers = new TreeMap<>();
         try (Client client = cluster.client("us-1");
+                Operator operator = new Operator(cluster);
                 HttpClient http = HttpClient.newHttpClient()) {
             for (String command : COMMANDS) {
                 answers.put(command, client.run(command));
@@ -125,7 +152,20 @@ final class BrokenReplicaIT {
                 HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
                 answers.put(page, response.statusCode() + " " + response.body());
             }
+            for (String order : ORDERS) {
+                Await.until(() -> order + " has ended, but " + answers.get(order), () -> {
+                    String answer = ask(operator, order);
+                    answers.put(order, answer);
+                    return !answer.startsWith("202 ");
+                });
+            }
+            answers.put("replace-node", ask(operator, "replace-node?name=us-1&dry-run"));
         }
         return answers;
+    }
+
+    private static String ask(Operator operator, String order) {
+        HttpResponse<String> answer = operator.give("us-1", order);
+        return answer.statusCode() + " " + answer.body();
     }
 }
