@@ -34,11 +34,9 @@ final class LostDiskTest {
     @TempDir
     Path directory;
 
-    /**
-     * Else the two of them would elect a leader without the write, where the third voter has never been there before.
-     */
+    /** The voter that remembers it locks it out, so the two of them elect nobody. */
     @Test
-    void aVoterThatLostItsDiskAndOneThatComesLateDoNotBeginAnew() throws Exception {
+    void aVoterThatLostItsDiskDoesNotBeginAnewWithAnother() throws Exception {
         try (StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
             cluster.start("a");
             cluster.start("b");
