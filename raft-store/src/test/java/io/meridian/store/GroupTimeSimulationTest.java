@@ -44,8 +44,8 @@ final class GroupTimeSimulationTest {
     private static final long WAKING = 3 * SECOND;
     /** An answer that comes so soon after its question is prompt. */
     private static final long PROMPT = 500_000;
-    /** The election timeout: the others elect no new leader for one that is silent no longer. */
-    private static final long NAP_MAX = 1_500_000;
+    /** The longest that an election takes, with the usual timeout. */
+    private static final long NAP_MAX = 4 * SECOND;
     /** Up to half a second that a leader slept is made up for slowly; clocks that agree may differ by a tenth. */
     private static final long EARLY_AFTER_NAPS_MAX = 600_000;
 
@@ -57,11 +57,15 @@ final class GroupTimeSimulationTest {
         }
     }
 
-    /** In these runs the first answer to a machine that slept is seconds late. */
+    /** In these runs the first answer to a machine that slept is late. */
     @ParameterizedTest
     @ValueSource(longs = {2298731285173896385L, 800820628335612306L})
     void aMachineThatSleptKnowsTheTimeWithTheFirstPromptAnswer(long seed) {
-        new Simulation(seed).run();
+        Simulation simulation = new Simulation(seed);
+        simulation.run();
+        assertThat(simulation.latestAfterSleep)
+                .as("µs of the latest first answer")
+                .isGreaterThan(LATE_MAX);
     }
 
     @Test
@@ -101,6 +105,8 @@ final class GroupTimeSimulationTest {
         // How long the leader slept, while it may not know that yet; else 0.
         private long napMicros;
         private long earlyMax = EARLY_MAX;
+        // The longest that a machine waited for an answer that it needed, because it had slept.
+        private long latestAfterSleep;
 
         private record Event(long atMicros, long number, Runnable action) {}
 
@@ -151,12 +157,24 @@ final class GroupTimeSimulationTest {
                     workFor(TICK);
                 }
                 napMicros = random.nextLong(NAP_MAX);
-                Objects.requireNonNull(leader).sleep(napMicros);
+                Node sleeper = Objects.requireNonNull(leader);
+                sleeper.sleep(napMicros);
                 pass(napMicros);
-                work();
+                // The wall clock of a virtual machine that was paused may have stood still, too, until it is set.
+                sleeper.wallError = random.nextBoolean() ? -napMicros : 0;
+                setShortOnes();
                 workFor(WAKING);
                 napMicros = 0;
+                setShortOnes();
+                workFor(5 * SECOND);
+                sleeper.wallError = 0;
             }
+        }
+
+        private void setShortOnes() {
+            write();
+            set(1 + random.nextLong(5_000), false);
+            set(1 + random.nextLong(5_000), true);
         }
 
         private void workFor(long micros) {
@@ -238,7 +256,6 @@ final class GroupTimeSimulationTest {
          */
         private boolean isKeptWithout(@Nullable Node node) {
             return !isWaking
-                    && napMicros == 0
                     && nodes.stream()
                             .anyMatch(other -> other != node
                                     && other.isHeard()
@@ -334,14 +351,16 @@ final class GroupTimeSimulationTest {
         private void set() {
             if (keys.size() < 20) {
                 long lifeMillis = 1 + random.nextLong(random.nextBoolean() ? 2_000 : 1_000_000);
-                long due = now + lifeMillis * 1_000;
-                boolean isDate = random.nextBoolean();
-                keys.add(new Key(
-                        isDate ? due / 1_000 + aheadMillis : lastMillis + lifeMillis,
-                        due,
-                        isDate ? earlyMax : earlyMax + napMicros,
-                        (isDate ? "PXAT" : "PX") + " at " + now));
+                set(lifeMillis, random.nextBoolean());
             }
+        }
+
+        private void set(long lifeMillis, boolean isDate) {
+            long due = now + lifeMillis * 1_000;
+            keys.add(
+                    isDate
+                            ? new Key(due / 1_000 + aheadMillis, due, EARLY_MAX, "PXAT at " + now)
+                            : new Key(lastMillis + lifeMillis, due, earlyMax + napMicros, "PX at " + now));
         }
 
         /** On each node that serves: what the leader shows gone is forgotten then. */
@@ -481,6 +500,9 @@ final class GroupTimeSimulationTest {
                             ClockDistance measured = ClockDistance.measure(distance, asked, clock.read(), shown);
                             distance = measured;
                             if (isAnswer) {
+                                if (hasSlept && askedAt >= asleepUntil) {
+                                    latestAfterSleep = Math.max(latestAfterSleep, now - askedAt);
+                                }
                                 hasSlept &= askedAt < asleepUntil || now - askedAt > PROMPT;
                                 group.aheadMillis(ahead);
                                 group.follow(
@@ -503,7 +525,7 @@ final class GroupTimeSimulationTest {
             private void later(Node to, Runnable action) {
                 long delay = random.nextLong(
                         switch (random.nextInt(400)) {
-                            case 0 -> isKeptWithout(this) ? 5 * SECOND : 200_000;
+                            case 0 -> isKeptWithout(this) && napMicros == 0 ? 5 * SECOND : 200_000;
                             case 1, 2, 3, 4, 5, 6, 7 -> 200_000;
                             default -> 2_000;
                         });
