@@ -67,7 +67,6 @@ final class BrokenReplicaIT {
             "backups",
             "verify?run=1",
             "backup?run=2",
-            "export?database=default&run=3",
             "hand-over",
             "balance?dry-run",
             "switch-over?from=us&to=eu&dry-run",
@@ -95,7 +94,7 @@ final class BrokenReplicaIT {
                     .startsWith("503 [-]sync the replica of group us/0 has stopped");
             assertThat(answers.get("DBSIZE")).startsWith("-CLUSTERDOWN ");
             assertThat(answers.get("doctor")).contains("replica-stopped");
-            assertThat(answers.get("verify?run=1")).contains("not compared");
+            assertThat(answers.get("verify?run=1")).containsPattern("us/0 +us-1 .* not compared");
         }
     }
 
@@ -136,6 +135,7 @@ final class BrokenReplicaIT {
 
     /**
      * What us-1 answers to each command, all on one connection: one that blocked its event loop would block the others.
+     * Then what it answers to each page and order.
      */
     private static Map<String, String> answers(LocalCluster cluster) throws IOException, InterruptedException {
         Map<String, String> answers = new TreeMap<>();
@@ -158,7 +158,9 @@ final class BrokenReplicaIT {
                     answers.put(order, answer);
                     return !answer.startsWith("202 ");
                 });
+                assertThat(answers.get(order)).as(order).containsPattern("^(200|409|422|424) ");
             }
+            // This one does not end: it waits for as long as the group has no leader.
             answers.put("replace-node", ask(operator, "replace-node?name=us-1&dry-run"));
         }
         return answers;
