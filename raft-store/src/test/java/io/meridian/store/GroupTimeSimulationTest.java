@@ -59,20 +59,22 @@ final class GroupTimeSimulationTest {
 
     /** In these runs the first answer to a machine that slept is late. */
     @ParameterizedTest
-    @ValueSource(longs = {2298731285173896385L, 800820628335612306L})
+    @ValueSource(longs = {6909636245473644777L, 800820628335612306L})
     void aMachineThatSleptKnowsTheTimeWithTheFirstPromptAnswer(long seed) {
         Simulation simulation = new Simulation(seed);
         simulation.run();
-        assertThat(simulation.latestAfterSleep)
-                .as("µs of the latest first answer")
+        assertThat(simulation.behindAfterSleep)
+                .as("µs that a machine was behind although it was answered")
                 .isGreaterThan(LATE_MAX);
     }
 
-    @Test
-    void aLeaderThatSleptAndStillLeadsIsWrongWithinBounds() {
+    /** A group's time stays ahead of the calendar where an entry was once dated too late. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000, 3_600_000})
+    void aLeaderThatSleptAndStillLeadsIsWrongWithinBounds(long aheadMillis) {
         long first = Long.getLong("seed", System.nanoTime());
         for (int i = 0; i < RUNS; i++) {
-            new Simulation(first + i * SEED_STEP).runWithNaps();
+            new Simulation(first + i * SEED_STEP).runWithNaps(aheadMillis);
         }
     }
 
@@ -105,8 +107,8 @@ final class GroupTimeSimulationTest {
         // How long the leader slept, while it may not know that yet; else 0.
         private long napMicros;
         private long earlyMax = EARLY_MAX;
-        // The longest that a machine waited for an answer that it needed, because it had slept.
-        private long latestAfterSleep;
+        // The most that a machine was behind the leader with the answer to what it asked after a sleep.
+        private long behindAfterSleep;
 
         private record Event(long atMicros, long number, Runnable action) {}
 
@@ -148,7 +150,8 @@ final class GroupTimeSimulationTest {
         }
 
         /** The leader's machine stands still now and then, too briefly for an election. */
-        void runWithNaps() {
+        void runWithNaps(long aheadAtFirstMillis) {
+            aheadMillis = aheadAtFirstMillis;
             earlyMax = EARLY_AFTER_NAPS_MAX;
             elect();
             for (int nap = 0; nap < 10; nap++) {
@@ -500,13 +503,13 @@ final class GroupTimeSimulationTest {
                             ClockDistance measured = ClockDistance.measure(distance, asked, clock.read(), shown);
                             distance = measured;
                             if (isAnswer) {
-                                if (hasSlept && askedAt >= asleepUntil) {
-                                    latestAfterSleep = Math.max(latestAfterSleep, now - askedAt);
-                                }
-                                hasSlept &= askedAt < asleepUntil || now - askedAt > PROMPT;
                                 group.aheadMillis(ahead);
                                 group.follow(
                                         time + measured.thereAtLeast(clock.micros()) - shown, measured.widthMicros());
+                                if (hasSlept && askedAt >= asleepUntil && leader == to && !isWaking) {
+                                    behindAfterSleep = Math.max(behindAfterSleep, to.group.micros() - group.micros());
+                                }
+                                hasSlept &= askedAt < asleepUntil || now - askedAt > PROMPT;
                             }
                         }
                     });

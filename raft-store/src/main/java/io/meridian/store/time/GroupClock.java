@@ -149,7 +149,7 @@ public final class GroupClock {
         long reached = Math.max(lastMillis * MILLI, micros());
         course = new Course(clock.micros(), Math.max(reached, calendarMicros + aheadMicros), 0);
         isExact = true;
-        correct(calendarMicros, calendarMicros);
+        correct(calendarMicros, calendarMicros, 0);
     }
 
     /**
@@ -166,9 +166,12 @@ public final class GroupClock {
      *
      * <p>Where the calendar is far ahead of what it was taken for, time has passed that the monotonic clock did not
      * count, as when machines sleep: the group's time leaps. Where it is far behind, the group's time goes on all the
-     * same, and is ahead of the calendar from then on; later gains of the calendar first make up for that.
+     * same, and is ahead of the calendar from then on; later gains of the calendar first make up for that, unless
+     * another node has counted most of the gain as time that passed.
+     *
+     * @param missedMicros how much further the group's time is on another node than here; 0 where none is known to be
      */
-    synchronized void correct(long earliestMicros, long latestMicros) {
+    synchronized void correct(long earliestMicros, long latestMicros, long missedMicros) {
         long now = clock.micros();
         long here = microsAt(now);
         long calendar = here - aheadMicros;
@@ -177,7 +180,7 @@ public final class GroupClock {
             aheadMicros += wholeMillis(-error);
             error += wholeMillis(-error);
         } else if (error > STEP_MICROS) {
-            long regained = Math.min(wholeMillis(error), aheadMicros);
+            long regained = missedMicros > error / 2 ? 0 : Math.min(wholeMillis(error), aheadMicros);
             aheadMicros -= regained;
             error -= regained;
             if (error > STEP_MICROS) {

@@ -41,8 +41,17 @@ public final class Timekeeper {
     // Since when most clocks tell another time than the calendar; null while they do not.
     private @Nullable Long doubtedMicros;
     private long lookedMicros;
+    // The furthest time that other nodes have told this leader lately; null before the first.
+    private @Nullable Told told;
 
     private record Beginning(long lastMillis, Runnable begin) {}
+
+    /** The group's time on another node, and this node's monotonic clock when that was heard. */
+    private record Told(long groupMicros, long atMicros) {
+        long timeAt(long now) {
+            return groupMicros + now - atMicros;
+        }
+    }
 
     /**
      * @param nodes how many nodes have a replica of the group
@@ -73,6 +82,7 @@ public final class Timekeeper {
         leads = true;
         sinceMicros = own.micros();
         doubtedMicros = null;
+        told = null;
         clock.aheadMillis(aheadMillis);
         Beginning due = new Beginning(lastMillis, begin);
         if (clock.isExact() && isDate(clock.micros(), own.wallMicros())) {
@@ -91,19 +101,30 @@ public final class Timekeeper {
      * Hears the group's time now from a node that has kept it.
      *
      * <p>That node may have slept, or this one, which reckons by its own clock what it is told: then this node's wall
-     * clock does not agree.
+     * clock does not agree. A leader that has begun takes no time from others; it only learns from them whether a
+     * gain of the calendar is time that has passed.
      *
      * @param wallMicros what that node's wall clock shows now
      */
     public synchronized void hear(long groupMicros, long wallMicros) {
         Beginning due = beginning;
-        if (due != null) {
+        if (due == null) {
+            long now = own.micros();
+            if (told == null || now - told.atMicros >= WallClocks.KNOWN_MICROS || groupMicros > told.timeAt(now)) {
+                told = new Told(groupMicros, now);
+            }
+        } else {
             clock.follow(groupMicros, 0);
             boolean isLateNews = own.micros() - sinceMicros < LATE_NEWS_MICROS;
             if (isDate(groupMicros, own.wallMicros()) || (!isLateNews && isDate(groupMicros, wallMicros))) {
                 begin(due);
             }
         }
+    }
+
+    /** How much time others have counted that this node has not, as when its machine slept. */
+    private long missedMicros(long now) {
+        return told == null ? 0 : Math.max(0, told.timeAt(now) - clock.micros());
     }
 
     /** Whether a wall clock shows the date that belongs to a time of the group, as far as clocks agree. */
@@ -159,7 +180,7 @@ public final class Timekeeper {
             if (!isEnough) {
                 doubtedMicros = null;
             } else if (isUnanimous || !isDoubtful(earliest, latest)) {
-                clock.correct(earliest, latest);
+                clock.correct(earliest, latest, missedMicros(now));
             }
         } else if (isEnough && latest - earliest <= TOLERANCE_MICROS) {
             begin(due, earliest);

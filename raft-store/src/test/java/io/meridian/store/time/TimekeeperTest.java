@@ -100,6 +100,32 @@ final class TimekeeperTest {
     }
 
     @Test
+    void clocksThatCatchUpWithAGroupThatIsAheadEndNoKeys() {
+        timekeeper.lead(0, HOUR / 1_000, () -> {});
+        timekeeper.look(new long[] {now - HOUR, now - HOUR});
+        timekeeper.hear(now + SECOND / 4, now);
+
+        timekeeper.look(new long[] {now, now, now});
+
+        assertThat(group.micros()).isEqualTo(now);
+        assertThat(group.aheadMillis()).isZero();
+    }
+
+    @Test
+    void aLeadersSleepThatOthersHaveCountedIsMadeUpForInAGroupThatIsAhead() {
+        timekeeper.lead(0, HOUR / 1_000, () -> {});
+        timekeeper.look(new long[] {now, now});
+        now += 3 * SECOND;
+        slept = 3 * SECOND;
+        timekeeper.hear(now + HOUR, now);
+
+        timekeeper.look(new long[] {now, now, now});
+
+        assertThat(group.micros()).isEqualTo(now + HOUR);
+        assertThat(group.aheadMillis()).isEqualTo(HOUR / 1_000);
+    }
+
+    @Test
     void mostClocksAreBelievedOnceTheyHaveToldSoForLong() {
         timekeeper.lead(0, 0, () -> {});
         timekeeper.look(new long[] {now, now});
