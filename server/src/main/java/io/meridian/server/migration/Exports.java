@@ -126,8 +126,12 @@ public final class Exports implements AutoCloseable {
     private Outcome describe(Order.Request request) {
         if (request.isDryRun()) {
             Database database = database(request);
+            Optional<List<Replica>> replicas = servingOf(layouts.now(database.id()));
+            if (replicas.isEmpty()) {
+                return notServed(database);
+            }
             long count = 0;
-            for (Replica replica : replicasOf(database, layouts.now(database.id()))) {
+            for (Replica replica : replicas.get()) {
                 Reply keys = replica.read(database.id(), 0, COUNT.answering());
                 if (!(keys instanceof Reply.Int(long inGroup))) {
                     return Outcome.refused(((Reply.Failure) keys).line());
@@ -143,6 +147,11 @@ public final class Exports implements AutoCloseable {
         return Outcome.refused("this node knows no such export: it was restarted, or another one has begun");
     }
 
+    private static Outcome notServed(Database database) {
+        return Outcome.refused("this node has no replica of database " + database.name()
+                + " that serves: ask another, see 'admin replicas'");
+    }
+
     private Outcome piece(Order.Request request) {
         if (request.isDryRun()) {
             // The audit log would show the export as one that did not take place.
@@ -150,7 +159,16 @@ public final class Exports implements AutoCloseable {
         }
         String name = request.one("run");
         long number = Long.parseLong(request.one(Order.Request.PIECE));
-        Optional<Run> run = number == 0 ? findOrBegin(name, database(request)) : find(name);
+        Optional<Run> run = find(name);
+        if (number == 0 && run.isEmpty()) {
+            Database database = database(request);
+            Layout layout = layouts.now(database.id());
+            Optional<List<Replica>> replicas = servingOf(layout);
+            if (replicas.isEmpty()) {
+                return notServed(database);
+            }
+            run = findOrBegin(name, database, layout, replicas.get());
+        }
         if (run.isEmpty()) {
             return number == 0 ? Outcome.underWay("") : unknown();
         }
@@ -167,10 +185,10 @@ public final class Exports implements AutoCloseable {
     }
 
     /** Empty while another export is being written or fetched. */
-    private synchronized Optional<Run> findOrBegin(String name, Database database) {
+    private synchronized Optional<Run> findOrBegin(
+            String name, Database database, Layout layout, List<Replica> replicas) {
         if (last == null || (!last.name.equals(name) && last.isOver())) {
-            Layout layout = layouts.now(database.id());
-            last = new Run(name, database, layout, replicasOf(database, layout));
+            last = new Run(name, database, layout, replicas);
             last.thread.start();
         }
         return find(name);
@@ -186,14 +204,13 @@ public final class Exports implements AutoCloseable {
                         + all.stream().map(Database::name).collect(Collectors.joining(", "))));
     }
 
-    /** One for each group of the layout, in their order. */
-    private List<Replica> replicasOf(Database database, Layout layout) {
-        return layout.groups().stream()
-                .map(group -> store.replica(group)
-                        .filter(Replica::isServing)
-                        .orElseThrow(() -> new IllegalArgumentException("this node has no replica of database "
-                                + database.name() + " that serves: ask another, see 'admin replicas'")))
+    /** A replica for each group of the layout, in their order; empty unless this node has all, and they serve. */
+    private Optional<List<Replica>> servingOf(Layout layout) {
+        List<Replica> serving = layout.groups().stream()
+                .flatMap(group -> store.replica(group).stream())
+                .filter(Replica::isServing)
                 .toList();
+        return serving.size() == layout.groups().size() ? Optional.of(serving) : Optional.empty();
     }
 
     @Override

@@ -57,6 +57,9 @@ final class BrokenReplicaIT {
     private static final List<String> PAGES =
             List.of("/livez", "/readyz", "/readyz?sync&timeout=100ms", "/metrics", "/nothing");
 
+    private static final String EXPORT = "export?database=default&dry-run";
+    private static final String EXPORT_PIECE = "export-piece?database=default&run=3&piece=0";
+
     /** Orders that come to an end by themselves. */
     private static final List<String> ORDERS = List.of(
             "topology",
@@ -67,6 +70,8 @@ final class BrokenReplicaIT {
             "backups",
             "verify?run=1",
             "backup?run=2",
+            EXPORT,
+            EXPORT_PIECE,
             "hand-over",
             "balance?dry-run",
             "switch-over?from=us&to=eu&dry-run",
@@ -77,7 +82,7 @@ final class BrokenReplicaIT {
 
     @Test
     void aReplicaThatStoppedInsideAnEntryLeavesNoQuestionOpen() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(withBackups(PLAN), folder)) {
+        try (LocalCluster cluster = LocalCluster.start(withBackupsAndExports(PLAN), folder)) {
             cluster.awaitLeader("us");
             stopInsideAnEntry(cluster.replica("us-1", "us"));
             Await.until(
@@ -95,13 +100,15 @@ final class BrokenReplicaIT {
             assertThat(answers.get("DBSIZE")).startsWith("-CLUSTERDOWN ");
             assertThat(answers.get("doctor")).contains("replica-stopped");
             assertThat(answers.get("verify?run=1")).containsPattern("us/0 +us-1 .* not compared");
+            assertThat(List.of(answers.get(EXPORT), answers.get(EXPORT_PIECE)))
+                    .allSatisfy(answer -> assertThat(answer).startsWith("409 this node has no replica of database"));
         }
     }
 
     @Test
     void aReplicaThatNeverCaughtUpLeavesNoQuestionOpen() throws Exception {
         ClusterPlan three = ClusterPlan.oneRegion(3).with("timeouts: {request: 1s}");
-        try (LocalCluster cluster = LocalCluster.start(withBackups(three), folder, List.of("us-1"))) {
+        try (LocalCluster cluster = LocalCluster.start(withBackupsAndExports(three), folder, List.of("us-1"))) {
             Map<String, String> answers = answers(cluster);
 
             assertThat(answers.get("DBSIZE"))
@@ -115,8 +122,9 @@ final class BrokenReplicaIT {
         }
     }
 
-    private ClusterPlan withBackups(ClusterPlan plan) throws IOException {
-        return plan.with("backup: {folder: " + Files.createDirectory(folder.resolve("saved")) + "}");
+    private ClusterPlan withBackupsAndExports(ClusterPlan plan) throws IOException {
+        return plan.with("backup: {folder: " + Files.createDirectory(folder.resolve("saved")) + "}")
+                .with("anonymous-database: default");
     }
 
     /** Puts a read where only writes may be. No router does that, and a replica that meets it must stop. */
