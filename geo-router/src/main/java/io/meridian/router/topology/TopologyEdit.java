@@ -127,7 +127,8 @@ public final class TopologyEdit {
         requireVoters(id, region.name(), founders, VOTERS_MAX);
         for (NodeId founder : founders) {
             if (!isThere.test(founder)) {
-                throw new RefusedException("node " + founder + " does not answer: start it first");
+                throw new RefusedException(
+                        "node " + founder + " does not answer, or has a stopped replica: start or mend it first");
             }
         }
         next.addGroups(Topology.founded(id, founders, version));
@@ -364,7 +365,7 @@ public final class TopologyEdit {
         List<NodeId> chosen = all.stream().filter(isThere).limit(count).toList();
         if (chosen.size() <= Math.min(count, all.size()) / 2) {
             throw new RefusedException("only " + chosen.size() + " of the " + all.size() + " nodes of " + region
-                    + " answer: start the others first");
+                    + " answer and have no stopped replica: start or mend the others first, see 'admin doctor'");
         }
         return chosen;
     }
