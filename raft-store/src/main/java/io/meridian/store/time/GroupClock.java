@@ -166,8 +166,8 @@ public final class GroupClock {
      *
      * <p>Where the calendar is far ahead of what it was taken for, time has passed that the monotonic clock did not
      * count, as when machines sleep: the group's time leaps. Where it is far behind, the group's time goes on all the
-     * same, and is ahead of the calendar from then on; later gains of the calendar first make up for that, unless
-     * another node has counted most of the gain as time that passed.
+     * same, and is ahead of the calendar from then on; later gains of the calendar first make up for that, but
+     * for the part that another node has counted as time that passed.
      *
      * @param missedMicros how much further the group's time is on another node than here; 0 where none is known to be
      */
@@ -180,7 +180,7 @@ public final class GroupClock {
             aheadMicros += wholeMillis(-error);
             error += wholeMillis(-error);
         } else if (error > STEP_MICROS) {
-            long regained = missedMicros > error / 2 ? 0 : Math.min(wholeMillis(error), aheadMicros);
+            long regained = Math.min(wholeMillis(uncounted(error, missedMicros)), aheadMicros);
             aheadMicros -= regained;
             error -= regained;
             if (error > STEP_MICROS) {
@@ -189,6 +189,14 @@ public final class GroupClock {
             }
         }
         course = new Course(now, here, error);
+    }
+
+    /** The part of a gain that no node has counted as time. Up to a step, either part is only what clocks differ by. */
+    private static long uncounted(long gainMicros, long missedMicros) {
+        if (gainMicros - missedMicros <= STEP_MICROS) {
+            return 0;
+        }
+        return missedMicros > STEP_MICROS ? gainMicros - missedMicros : gainMicros;
     }
 
     private static long wholeMillis(long micros) {

@@ -41,8 +41,10 @@ public final class Timekeeper {
     // Since when most clocks tell another time than the calendar; null while they do not.
     private @Nullable Long doubtedMicros;
     private long lookedMicros;
-    // The furthest time that other nodes have told this leader lately; null before the first.
+    // The furthest time that other nodes have told this leader in about this second, and in the one before. Two are
+    // kept, so that a node that is behind hides no other by being the first of a second.
     private @Nullable Told told;
+    private @Nullable Told toldBefore;
 
     private record Beginning(long lastMillis, Runnable begin) {}
 
@@ -83,6 +85,7 @@ public final class Timekeeper {
         sinceMicros = own.micros();
         doubtedMicros = null;
         told = null;
+        toldBefore = null;
         clock.aheadMillis(aheadMillis);
         Beginning due = new Beginning(lastMillis, begin);
         if (clock.isExact() && isDate(clock.micros(), own.wallMicros())) {
@@ -110,7 +113,10 @@ public final class Timekeeper {
         Beginning due = beginning;
         if (due == null) {
             long now = own.micros();
-            if (told == null || now - told.atMicros >= WallClocks.KNOWN_MICROS || groupMicros > told.timeAt(now)) {
+            if (told == null || now - told.atMicros >= WallClocks.KNOWN_MICROS) {
+                toldBefore = told;
+                told = new Told(groupMicros, now);
+            } else if (groupMicros > told.timeAt(now)) {
                 told = new Told(groupMicros, now);
             }
         } else {
@@ -124,7 +130,8 @@ public final class Timekeeper {
 
     /** How much time others have counted that this node has not, as when its machine slept. */
     private long missedMicros(long now) {
-        return told == null ? 0 : Math.max(0, told.timeAt(now) - clock.micros());
+        long furthest = Math.max(told == null ? 0 : told.timeAt(now), toldBefore == null ? 0 : toldBefore.timeAt(now));
+        return Math.max(0, furthest - clock.micros());
     }
 
     /** Whether a wall clock shows the date that belongs to a time of the group, as far as clocks agree. */

@@ -125,6 +125,36 @@ final class TimekeeperTest {
         assertThat(group.aheadMillis()).isEqualTo(HOUR / 1_000);
     }
 
+    /** That one has started anew, and has learned the leader's time, which is behind. */
+    @Test
+    void aNodeThatHasNotCountedTheSleepHidesNoneThatHas() {
+        timekeeper.lead(0, HOUR / 1_000, () -> {});
+        timekeeper.look(new long[] {now, now});
+        now += 3 * SECOND;
+        slept = 3 * SECOND;
+        timekeeper.hear(now + HOUR, now);
+        now += WallClocks.KNOWN_MICROS;
+        timekeeper.hear(now + HOUR - slept, now);
+
+        timekeeper.look(new long[] {now, now, now});
+
+        assertThat(group.micros()).isEqualTo(now + HOUR);
+    }
+
+    @Test
+    void ofASleepAndClocksThatCatchUpAtOnceOnlyTheSleepCounts() {
+        timekeeper.lead(0, 3_000, () -> {});
+        timekeeper.look(new long[] {now - 3 * SECOND, now - 3 * SECOND});
+        now += 4 * SECOND;
+        slept = 4 * SECOND;
+        timekeeper.hear(now, now);
+
+        timekeeper.look(new long[] {now, now, now});
+
+        assertThat(group.micros()).isEqualTo(now);
+        assertThat(group.aheadMillis()).isZero();
+    }
+
     @Test
     void mostClocksAreBelievedOnceTheyHaveToldSoForLong() {
         timekeeper.lead(0, 0, () -> {});
