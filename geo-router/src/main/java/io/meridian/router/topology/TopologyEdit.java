@@ -365,7 +365,7 @@ public final class TopologyEdit {
         List<NodeId> chosen = all.stream().filter(isThere).limit(count).toList();
         if (chosen.size() <= Math.min(count, all.size()) / 2) {
             throw new RefusedException("only " + chosen.size() + " of the " + all.size() + " nodes of " + region
-                    + " answer and have no stopped replica: start or mend the others first, see 'admin doctor'");
+                    + " can take a vote: start the others first, or see what 'admin doctor' says of them");
         }
         return chosen;
     }
