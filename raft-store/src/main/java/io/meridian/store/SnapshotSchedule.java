@@ -178,10 +178,10 @@ final class SnapshotSchedule {
         return disk.isLow() || raft.lacksSpace();
     }
 
-    /** Whether space is needed at once, and the next snapshot would take much less than the last. */
+    /** Whether the disk is short of space, and the next snapshot would take much less than the last. */
     private boolean wouldMakeRoom() {
         SnapshotFiles.Size newest = files.newest();
-        return needsRoom()
+        return (needsRoom() || disk.isShort())
                 && newest.fileBytes() > cadence.shortLogBytes(0)
                 && state.memoryBytes() < newest.memoryBytes() / 2;
     }

@@ -21,14 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk that fills up. */
 final class FullDiskTest {
     private static final int VALUE_BYTES = 64 << 10;
     /** More than any of the disks here has room for. */
-    private static final int WRITES_MAX = 8_000;
+    static final int WRITES_MAX = 8_000;
 
     @TempDir
     Path directory;
@@ -60,146 +58,6 @@ final class FullDiskTest {
             Replica again = cluster.start("a").replica();
             eventually("it leads", again::isLeader);
             assertThat(TestClient.newest(again, "STRLEN k" + (applied - 1))).isEqualTo(new Reply.Int(SmallDisk.MIB));
-        }
-    }
-
-    /** Whoever has filled a disk can empty it again: here with the state, of which the log is half at most. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void removalsMakeRoomOnAFullDisk(boolean atOnce) throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
-                StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
-            SnapshotCadence usual = new SnapshotCadence(256 * SmallDisk.MIB, 1L << 40, 50, 3_600_000);
-            cluster.tuning(cluster.tuning().withSnapshots(usual).withFreeBytesMin(128 * SmallDisk.MIB));
-            cluster.startAll();
-            Replica leader = cluster.leader();
-            TestClient client = new TestClient();
-            int applied = write(client, leader, 0, WRITES_MAX);
-            assertThat(applied).isBetween(10, WRITES_MAX - 1);
-
-            if (atOnce) {
-                client.run(cluster, "FLUSHALL");
-            } else {
-                for (int i = 0; i < applied; i++) {
-                    client.run(cluster, "DEL k" + i);
-                }
-            }
-
-            client.run(cluster, "SET k v");
-        }
-    }
-
-    /** There is no room for another snapshot, and without one JRaft would keep the log that the last one has too. */
-    @Test
-    void aFullDiskWithALargeStateLetsGoOfTheLogBehindItsSnapshot() throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
-                StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
-            cluster.tuning(cluster.tuning()
-                    .withSnapshots(StoreCluster.cadence(1 << 30))
-                    .withFreeBytesMin(64 * SmallDisk.MIB));
-            cluster.startAll();
-            TestClient client = new TestClient();
-            for (int i = 0; i < 100; i++) {
-                TestClient.untilApplied(cluster::leader, set(client, i, (int) SmallDisk.MIB));
-            }
-            disk.fill(150 * SmallDisk.MIB);
-            CompletableFuture<Boolean> saved = new CompletableFuture<>();
-            cluster.leader().snapshot(saved::complete);
-            client.run(cluster, "DEL k0");
-            assertThat(TestClient.get(saved)).isTrue();
-
-            client.run(cluster, "SET after snapshot");
-
-            assertThat(cluster.leader().counters().snapshotsSaved()).isEqualTo(1);
-        }
-    }
-
-    /** It would get the snapshot instead, if it ever took anything again. */
-    @Test
-    void aFullDiskKeepsNoLogForALearnerThatTakesNothing() throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 400);
-                StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
-            cluster.tuning(cluster.tuning()
-                    .withSnapshots(StoreCluster.cadence(1 << 30))
-                    .withFreeBytesMin(64 * SmallDisk.MIB));
-            cluster.startAll();
-            TestClient client = new TestClient();
-            client.run(cluster, "SET k v");
-            Replica learner = cluster.replica("far");
-            eventually(
-                    "it follows",
-                    () -> learner.appliedIndex() >= cluster.leader().appliedIndex());
-            learner.raft().shutdown();
-            for (int i = 0; i < 100; i++) {
-                TestClient.untilApplied(cluster::leader, set(client, i, (int) SmallDisk.MIB));
-            }
-            CompletableFuture<Boolean> saved = new CompletableFuture<>();
-            cluster.leader().snapshot(saved::complete);
-            assertThat(TestClient.get(saved)).isTrue();
-
-            disk.fill(50 * SmallDisk.MIB);
-
-            eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 100 * SmallDisk.MIB);
-            client.run(cluster, "SET after cut");
-        }
-    }
-
-    /** Sets of integers take four times as much in a snapshot as in memory: the next one is no smaller for that. */
-    @Test
-    void aLowDiskIsNotWrittenFullOfSnapshotsThatMakeNoRoom() throws Exception {
-        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of())) {
-            cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1 << 20)));
-            cluster.startAll();
-            TestClient client = new TestClient();
-            String members = IntStream.range(0, 512).mapToObj(Integer::toString).collect(Collectors.joining(" "));
-            client.run(cluster, "SADD s0 " + members);
-            String[] copies =
-                    IntStream.range(1, 5_000).mapToObj(i -> "COPY s0 s" + i).toArray(String[]::new);
-            client.run(cluster, copies);
-            CompletableFuture<Boolean> saved = new CompletableFuture<>();
-            cluster.leader().snapshot(saved::complete);
-            assertThat(TestClient.get(saved)).isTrue();
-            cluster.stop("a");
-            cluster.tuning(cluster.tuning().withFreeBytesMin(directory.toFile().getUsableSpace() / 2 * 3));
-            cluster.start("a");
-            Replica leader = cluster.leader();
-
-            for (int i = 0; i < 12; i++) {
-                client.run(cluster, "DEL s" + i);
-                awaitTick(leader);
-            }
-
-            assertThat(leader.counters().snapshotsSaved()).isLessThanOrEqualTo(2);
-        }
-    }
-
-    /** The log that the newest snapshot has too is kept for others, until the disk needs the room. */
-    @Test
-    void aReplicaThatHasNothingToSaveCutsItsLogWhenTheDiskIsLow() throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(directory.resolve("far"), 600);
-                StoreCluster cluster = new StoreCluster(directory, List.of("a", "far"), List.of())) {
-            cluster.tuning(cluster.tuning()
-                    .withElectionTimeoutMillis(3_000)
-                    .withSnapshots(StoreCluster.cadence(1 << 30))
-                    .withFreeBytesMin(64 * SmallDisk.MIB));
-            cluster.prefer("a");
-            cluster.startAll();
-            cluster.lead("a");
-            TestClient client = new TestClient();
-            for (int i = 0; i < 200; i++) {
-                TestClient.untilApplied(cluster::leader, set(client, 0, (int) SmallDisk.MIB));
-            }
-            long last = cluster.leader().appliedIndex();
-            Replica far = cluster.replica("far");
-            eventually("it follows", () -> far.appliedIndex() >= last);
-            CompletableFuture<Boolean> saved = new CompletableFuture<>();
-            far.snapshot(saved::complete);
-            assertThat(TestClient.get(saved)).isTrue();
-
-            disk.fill(60 * SmallDisk.MIB);
-
-            eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 130 * SmallDisk.MIB);
-            assertThat(cluster.leader().appliedIndex()).isEqualTo(last);
         }
     }
 
@@ -561,7 +419,7 @@ final class FullDiskTest {
         }
     }
 
-    private static void awaitTick(Replica leader) {
+    static void awaitTick(Replica leader) {
         long ticks = leader.counters().readIndexes();
         eventually("time passes", () -> leader.counters().readIndexes() > ticks);
     }
@@ -576,13 +434,13 @@ final class FullDiskTest {
         return set(client, number, VALUE_BYTES);
     }
 
-    private static Bundle set(TestClient client, int number, int bytes) {
+    static Bundle set(TestClient client, int number, int bytes) {
         return client.bundle(
                 List.of(Args.of(List.of(Bytes.of("SET"), Bytes.of("k" + number), Bytes.of(new byte[bytes])))));
     }
 
     /** Writes one after the other until one is not applied; gives how many were. */
-    private static int write(TestClient client, Replica leader, int from, int most) {
+    static int write(TestClient client, Replica leader, int from, int most) {
         for (int i = 0; i < most; i++) {
             if (!(TestClient.get(TestClient.submit(leader, set(client, from + i))) instanceof Fate.Applied)) {
                 return i;
