@@ -105,7 +105,8 @@ final class SnapshotSchedule {
         // A state too large for another snapshot beside the last one could else never be made smaller. And who needs
         // the log may not be able to take it: after a while that one gets the snapshot instead.
         boolean isCutAnyway = lacksRoom || disk.isExhausted() || System.nanoTime() - hadRoomNanos > KEPT_NANOS;
-        if (keptBytes > cadence.shortLogBytes(0) && needsRoom() && (!isLogNeeded || isCutAnyway)) {
+        boolean isToBeCut = needsRoom() ? !isLogNeeded || isCutAnyway : disk.isShort() && !isLogNeeded;
+        if (keptBytes > cadence.shortLogBytes(0) && isToBeCut) {
             keptBytes = 0;
             raft.cutLog();
         }
@@ -181,7 +182,8 @@ final class SnapshotSchedule {
     /** Whether the disk is short of space, and the next snapshot would take much less than the last. */
     private boolean wouldMakeRoom() {
         SnapshotFiles.Size newest = files.newest();
-        return (needsRoom() || disk.isShort())
+        // A disk that still has room for writes must not lose it to the snapshot.
+        return (needsRoom() || (disk.isShort() && disk.hadRoomFor(newest.fileBytesOf(state.memoryBytes()))))
                 && newest.fileBytes() > cadence.shortLogBytes(0)
                 && state.memoryBytes() < newest.memoryBytes() / 2;
     }
