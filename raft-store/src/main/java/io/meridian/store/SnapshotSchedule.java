@@ -105,8 +105,8 @@ final class SnapshotSchedule {
         // A state too large for another snapshot beside the last one could else never be made smaller. And who needs
         // the log may not be able to take it: after a while that one gets the snapshot instead.
         boolean isCutAnyway = lacksRoom || disk.isExhausted() || System.nanoTime() - hadRoomNanos > KEPT_NANOS;
-        boolean isToBeCut = needsRoom() ? !isLogNeeded || isCutAnyway : disk.isShort() && !isLogNeeded;
-        if (keptBytes > cadence.shortLogBytes(0) && isToBeCut) {
+        // Not on a disk that is only short: the backup's archive may not have read that log yet.
+        if (keptBytes > cadence.shortLogBytes(0) && needsRoom() && (!isLogNeeded || isCutAnyway)) {
             keptBytes = 0;
             raft.cutLog();
         }

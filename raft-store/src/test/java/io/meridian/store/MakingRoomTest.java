@@ -66,11 +66,10 @@ final class MakingRoomTest {
             CompletableFuture<Boolean> saved = new CompletableFuture<>();
             cluster.leader().snapshot(saved::complete);
             assertThat(TestClient.get(saved)).isTrue();
-            disk.fill(70 * SmallDisk.MIB);
+            disk.fill(110 * SmallDisk.MIB);
 
             client.run(cluster, "FLUSHALL");
 
-            // Neither the snapshot nor the log behind it would be enough alone.
             eventually("there is space again", () -> disk.folder().toFile().getUsableSpace() > 128 * SmallDisk.MIB);
         }
     }
