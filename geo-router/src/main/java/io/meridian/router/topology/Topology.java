@@ -265,6 +265,15 @@ public final class Topology {
                 .anyMatch(fence -> !surviving(fence).equals(fence));
     }
 
+    /** Whether a fence is of a fail-over that this topology has outranked: it is later, and does not know of it. */
+    public boolean isOfGivenUpEpoch(Layout.Fence fence) {
+        // An epoch's number is the first version that has it.
+        return version() > fence.epoch()
+                && findGroup(GroupId.parse(fence.group()))
+                        .filter(group -> group.lineage().getEpoch().getNumber() >= fence.epoch())
+                        .isEmpty();
+    }
+
     /** A layout as the catalog keeps it; throws CorruptBytesException for other bytes. */
     public static Layout layoutOf(ByteString kept) {
         return Layout.decoded(Bytes.of(kept.toByteArray()));

@@ -55,6 +55,11 @@ public final class Moves {
         return keeper.topology().mayHaveLostSwitchTo(layout);
     }
 
+    /** See {@link Topology#isOfGivenUpEpoch}. */
+    public boolean isOfGivenUpEpoch(Layout.Fence fence) {
+        return keeper.topology().isOfGivenUpEpoch(fence);
+    }
+
     /** Whether the move that is under way is of a database. */
     public boolean isMoving(int database) {
         return underWay().filter(move -> move.getDatabase() == database).isPresent();

@@ -38,6 +38,7 @@ final class MoveAttempt {
 
     private static final long BEHIND_MILLIS = 500;
     private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
+    private static final String FAILED_OVER = "a group of the move has been failed over";
 
     /** What is left to a node beside the copy, so that clients are not refused, and no key is evicted for it. */
     private static final long ROOM_BYTES_MIN = 1 << 20;
@@ -85,8 +86,31 @@ final class MoveAttempt {
             throw Setback.lasting("group " + move.getSource() + " has given the keys away, and " + move.getTarget()
                     + " does not have them");
         }
+        requireSameTarget(left);
         ofSource.take(Step.STAY, from);
         return released(from);
+    }
+
+    /**
+     * Refuses where the source has left the keys to a later epoch of the target. This mover has then asked voters that
+     * were cut off and failed over: that they have not opened says nothing of the group that goes on.
+     */
+    private void requireSameTarget(Residence source) {
+        Layout.Fence asked = ofTarget.entry();
+        boolean isOutdated = source.stage() == Residence.Stage.LEFT
+                && fenceIn(source.next(), asked)
+                        .filter(fence -> fence.epoch() > asked.epoch() && !moves.isOfGivenUpEpoch(fence))
+                        .isPresent();
+        if (isOutdated) {
+            throw Setback.passing(FAILED_OVER);
+        }
+    }
+
+    /** A layout's fence of the group that has written an entry; none from before a restore. */
+    private static Optional<Layout.Fence> fenceIn(Layout layout, Layout.Fence entry) {
+        return layout.fences().stream()
+                .filter(fence -> fence.group().equals(entry.group()) && fence.incarnation() == entry.incarnation())
+                .findFirst();
     }
 
     /**
@@ -109,20 +133,28 @@ final class MoveAttempt {
     private void ensureLeft(Layout opened) throws InterruptedException {
         Residence source = ofSource.residence();
         if (source.layout().generation() > from.generation()
+                || opened.generation() > to.generation()
                 || source.next().generation() > opened.generation()
                 || source.next().placesLike(opened)) {
             return;
         }
+        // A source that is in the same epoch has lost nothing: it is the target's switch that does not count any more.
+        if (source.stage() == Residence.Stage.LEFT
+                && fenceIn(opened, ofSource.entry())
+                        .filter(fence -> fence.epoch() == ofSource.entry().epoch())
+                        .isPresent()) {
+            throw Setback.passing(FAILED_OVER);
+        }
         // Voters that were cut off and failed over go on answering: their mover must not undo what came after it.
         var _ = moves.askAround();
         if (moves.mayHaveLostSwitchTo(opened.with(ofSource.entry()).with(ofTarget.entry()))) {
-            throw Setback.passing("a group of the move has been failed over");
+            throw Setback.passing(FAILED_OVER);
         }
         try {
             // It may be back at the step by which it left other keys, for a move that was given up.
             ofSource.take(Step.STAY, from);
             ofSource.sweep();
-            ofSource.take(Step.LEAVE, opened);
+            ofSource.take(Step.LEAVE, opened.with(ofTarget.entry()));
         } catch (Setback refused) {
             // The keys have moved, so the move cannot be given up any more.
             throw Setback.passing(refused.reason());
@@ -256,7 +288,8 @@ final class MoveAttempt {
 
         long begun = System.nanoTime();
         moves.hold(move, from, nodes);
-        ofSource.take(Step.LEAVE, to);
+        // With the target's epoch, for requireSameTarget.
+        ofSource.take(Step.LEAVE, to.with(ofTarget.entry()));
         long leftMicros = source.calendarMicros();
         ofSource.awaitHere();
         if (!source.isLive()) { // Another replica has applied the step then, and the copy is made of this one.

@@ -60,8 +60,13 @@ final class Steps {
 
     /** Removes all keys that the group has been left with, and does not serve. */
     void sweep() throws InterruptedException {
+        long revision = residence().revision();
         while (residence().stage() == Residence.Stage.SWEEPING) {
             take(Step.SWEEP, residence().layout());
+            // Anybody may sweep, so the group does not check this. Later steps must not go by another mover's revision.
+            if (residence().revision() != revision) {
+                throw Setback.passing("another mover has gone on in group " + group);
+            }
         }
     }
 

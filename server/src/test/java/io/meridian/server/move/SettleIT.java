@@ -2,6 +2,7 @@
 package io.meridian.server.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Args;
@@ -38,9 +39,7 @@ final class SettleIT {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
             Serving node = nodeWhoseTargetHasOpened(cluster);
             Errands errands = node.router().errands();
-            Steps ofSource = new Steps(errands, "us/0", 0);
-            ofSource.take(Step.ADOPT, FROM);
-            ofSource.take(Step.LEAVE, FROM.moved(Bytes.of("stays"), "us/1"));
+            adopted(errands, "us/0").take(Step.LEAVE, FROM.moved(Bytes.of("stays"), "us/1"));
 
             var _ = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
 
@@ -84,12 +83,98 @@ final class SettleIT {
         }
     }
 
-    private static Serving nodeWhoseTargetHasOpened(LocalCluster cluster) throws InterruptedException {
+    /** The target's voters were cut off and failed over, and their mover reaches the source before it hears so. */
+    @Test
+    void keysThatWereLeftToALaterEpochOfTheTargetAreNotTakenBack() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = nodeWithoutMover(cluster);
+            Errands errands = node.router().errands();
+            long incarnation = node.store().replica("us/1").orElseThrow().incarnation();
+            Steps ofSource = adopted(errands, "us/0");
+            ofSource.take(Step.LEAVE, TO.with(new Layout.Fence("us/1", incarnation, 9, 7)));
+
+            assertThatThrownBy(new MoveAttempt(MOVE, errands, node.catalog().moves())::settle)
+                    .hasMessageContaining("failed over");
+            assertThatOnlyTheMovedKeysAreRefused(errands);
+
+            // After a restore the groups have other incarnations, and the epochs begin anew.
+            ofSource.take(Step.STAY, FROM);
+            ofSource.take(Step.LEAVE, TO.with(new Layout.Fence("us/1", incarnation + 1, 9, 7)));
+            assertThat(new MoveAttempt(MOVE, errands, node.catalog().moves()).settle())
+                    .isEqualTo(FROM);
+        }
+    }
+
+    /** The same mover, whose switch was lost with its voters, finds the source in the middle of the next move. */
+    @Test
+    void keysThatWereLeftInAnotherMoveAreNotTakenBackForASwitchThatWasLost() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = nodeWithoutMover(cluster);
+            Errands errands = node.router().errands();
+            Steps ofSource = adopted(errands, "us/0");
+            Steps ofTarget = adopted(errands, "us/1");
+            ofTarget.take(Step.EXPECT, FROM);
+            ofTarget.take(Step.OPEN, TO.with(ofSource.entry()));
+            Layout other = FROM.moved(Bytes.of("other:"), "us/1");
+            ofSource.take(Step.LEAVE, other);
+
+            assertThatThrownBy(new MoveAttempt(MOVE, errands, node.catalog().moves())::settle)
+                    .hasMessageContaining("failed over");
+
+            assertThat(adopted(errands, "us/0").residence().next()).isEqualTo(other);
+        }
+    }
+
+    @Test
+    void aMoverThatWasPausedDuringTheNextMoveTakesNoStep() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Serving node = nodeWhoseTargetHasOpened(cluster);
+            Errands errands = node.router().errands();
+            Steps ofSource = adopted(errands, "us/0");
+            ofSource.take(Step.LEAVE, TO);
+            Steps ofTarget = adopted(errands, "us/1");
+            ofTarget.take(Step.EXPECT, TO);
+            ofTarget.take(Step.OPEN, TO.moved(Bytes.of("more:"), "us/1"));
+
+            var _ = new MoveAttempt(MOVE, errands, node.catalog().moves()).settle();
+
+            assertThat(adopted(errands, "us/0").residence()).isEqualTo(ofSource.residence());
+        }
+    }
+
+    /** Else it could go on to copy old values over those that clients have written since. */
+    @Test
+    void aMoverThatWasPausedBeforeItsSweepDoesNotGoOnInAGroupThatHasOpened() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            Errands errands = nodeWithoutMover(cluster).router().errands();
+            Steps paused = adopted(errands, "us/1");
+            paused.take(Step.EXPECT, FROM);
+            paused.take(Step.ADOPT, FROM);
+            Steps next = adopted(errands, "us/1");
+            next.sweep();
+            next.take(Step.EXPECT, FROM);
+            next.take(Step.OPEN, TO);
+
+            assertThatThrownBy(paused::sweep).hasMessageContaining("another mover");
+        }
+    }
+
+    private static Steps adopted(Errands errands, String group) throws InterruptedException {
+        Steps steps = new Steps(errands, group, 0);
+        steps.take(Step.ADOPT, FROM);
+        return steps;
+    }
+
+    private static Serving nodeWithoutMover(LocalCluster cluster) {
         Serving node = cluster.node("us-1");
-        // The node's own mover would tidy up, because its catalog knows of no move.
+        // It would tidy up, because its catalog knows of no move.
         node.mover().close();
-        Steps ofTarget = new Steps(node.router().errands(), "us/1", 0);
-        ofTarget.take(Step.ADOPT, FROM);
+        return node;
+    }
+
+    private static Serving nodeWhoseTargetHasOpened(LocalCluster cluster) throws InterruptedException {
+        Serving node = nodeWithoutMover(cluster);
+        Steps ofTarget = adopted(node.router().errands(), "us/1");
         ofTarget.take(Step.EXPECT, FROM);
         ofTarget.take(Step.OPEN, TO);
         return node;
