@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A replica as backups see it. Its log is read as for a replica that is behind, and its snapshot as a file: so a target
- * that is slow keeps neither the applier waiting, nor the next snapshot, nor the cut of the log.
+ * that is slow never keeps the applier waiting, and the cut of the log no longer than such a replica would.
  */
 public final class ReplicaSource implements Source {
     private static final long PAUSE_MILLIS = 50;
@@ -106,6 +106,11 @@ public final class ReplicaSource implements Source {
     @Override
     public Optional<LogRecord> entry(long index) {
         return raft.isClosed() ? Optional.empty() : raft.entryAt(index).map(LogEntryCodec::recordOf);
+    }
+
+    @Override
+    public void keepLogBehind(long index) {
+        snapshots.archivedUpTo(index);
     }
 
     @Override

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * Has a replica's snapshots saved when they are due.
  *
  * <p>With each snapshot JRaft cuts the log off at the one before it. So a leader saves none while another replica has
- * not got beyond the last: it may be receiving that one, and will go on from there in the log.
+ * not got beyond the last: it may be receiving that one, and will go on from there in the log. The archive of the
+ * backups counts as such a replica.
  */
 final class SnapshotSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -44,6 +45,7 @@ final class SnapshotSchedule {
     private final RaftMember raft;
     // When another replica was last seen to need the log that the next snapshot cuts off.
     private long neededNanos = System.nanoTime() - KEPT_NANOS;
+    private volatile long archivedIndex = Long.MAX_VALUE;
     // When this replica last had the room that it needs.
     private long hadRoomNanos = System.nanoTime();
     private volatile long begunNanos = System.nanoTime();
@@ -95,7 +97,7 @@ final class SnapshotSchedule {
         others.tick();
         if (isLeading) {
             long newest = folder.newestSnapshot();
-            boolean isNeeded = newest > 0 && others.needLogBehind(newest);
+            boolean isNeeded = newest > 0 && (archivedIndex < newest || others.needLogBehind(newest));
             neededNanos = System.nanoTime() - (isNeeded ? 0 : KEPT_NANOS);
         }
         boolean isLogNeeded = System.nanoTime() - neededNanos < KEPT_NANOS;
@@ -129,6 +131,11 @@ final class SnapshotSchedule {
             begin(_ -> {});
         }
         waitsForDigest = isWanted && isDigested;
+    }
+
+    /** Notes how far the archive has read the log; {@link Long#MAX_VALUE} where it reads none here. */
+    void archivedUpTo(long index) {
+        archivedIndex = index;
     }
 
     /** Whether a snapshot is under way: from before the state is walked until its files are in place. */

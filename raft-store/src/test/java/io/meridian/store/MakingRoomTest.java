@@ -67,6 +67,13 @@ final class MakingRoomTest {
             cluster.leader().snapshot(saved::complete);
             assertThat(TestClient.get(saved)).isTrue();
             disk.fill(110 * SmallDisk.MIB);
+            long before = cluster.leader().appliedIndex();
+            for (int i = 0; i < 12; i++) {
+                awaitTick(cluster.leader());
+            }
+            assertThat(cluster.leader().source().entry(before - 1))
+                    .as("what an archive may not have read")
+                    .isPresent();
 
             client.run(cluster, "FLUSHALL");
 

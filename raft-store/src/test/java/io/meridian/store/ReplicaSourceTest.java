@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The backups of a real replica, whose log and snapshots do not wait for them. */
+/** The backups of a real replica, whose log and snapshots wait for them only so long. */
 final class ReplicaSourceTest {
     @TempDir
     private Path folder;
@@ -100,6 +100,48 @@ final class ReplicaSourceTest {
             cluster.want(List.of("a"), Epoch.getDefaultInstance());
             assertThat(cluster.leader().source().versionWith(0)).isOne();
             assertThat(cluster.leader().source().versionWith(1)).isZero();
+        }
+    }
+
+    /** Snapshots are due by time too, and would cut a log that is far shorter than the disk allows. */
+    @Test
+    void aLeaderKeepsTheLogForATargetThatIsAway() throws Exception {
+        Path saved = Files.createDirectory(folder.resolve("saved"));
+        GroupFiles files = new GroupFiles(new FolderTarget(saved), "shop", "us/0");
+        GroupBackups backups = new GroupBackups(
+                files, new BackupPolicy(Duration.ofDays(1), Duration.ZERO, Duration.ofDays(1)), Map.of(), List::of);
+        try (StoreCluster cluster = new StoreCluster(folder.resolve("data"), List.of("a", "b"), List.of())) {
+            cluster.tuning(cluster.tuning()
+                    .withElectionTimeoutMillis(3_000)
+                    .withSnapshots(new SnapshotCadence(1 << 30, 1 << 30, 50, 1)));
+            cluster.startAll();
+            TestClient client = new TestClient();
+            client.run(cluster, "SET k first");
+            Replica leader = cluster.leader();
+            Replica follower = cluster.replica(cluster.leaderName().equals("a") ? "b" : "a");
+            GroupBackups.Duty duty = backups.lead(leader.source(), Runnable::run);
+            eventually("there is a backup", () -> {
+                duty.tick(System.nanoTime());
+                return backups.archivedMillis() > 0;
+            });
+            long archived = leader.appliedIndex();
+            Files.move(saved, folder.resolve("away"));
+
+            eventually("the follower has cut its log twice over", () -> {
+                client.run(cluster, "INCR n");
+                return follower.source().entry(archived + 1).isEmpty()
+                        && follower.counters().snapshotsSaved()
+                                > leader.counters().snapshotsSaved() + 1;
+            });
+
+            Files.move(folder.resolve("away"), saved);
+            duty.end();
+            assertThat(digestOf(files, Goal.NEWEST))
+                    .isEqualTo(leader.digest().value().toString());
+            eventually("the leader cuts its log too", () -> {
+                client.run(cluster, "INCR n");
+                return leader.source().entry(archived + 1).isEmpty();
+            });
         }
     }
 

@@ -167,6 +167,9 @@ final class Archive {
 
     /** A binary search: terms never fall along a log, and its beginning, which is cut off, counts as term 0. */
     private static Optional<Position> lastShared(Stretch stretch, Source source, long applied) {
+        if (endsWhereLogBegins(stretch, source, applied)) {
+            return Optional.of(stretch.last);
+        }
         long term = stretch.last.term();
         long low = stretch.after.index();
         long high = Math.min(stretch.last.index(), applied);
@@ -181,5 +184,19 @@ final class Archive {
         return low > stretch.after.index() && source.termAt(low) == term
                 ? Optional.of(new Position(low, term))
                 : Optional.empty();
+    }
+
+    /**
+     * So it is in a quiet group. The log does not tell the term of the entry that it was cut at, but only committed
+     * entries are archived, and within one epoch these are the same everywhere.
+     */
+    private static boolean endsWhereLogBegins(Stretch stretch, Source source, long applied) {
+        long end = stretch.last.index();
+        return end < applied
+                && source.termAt(end) == 0
+                && source.termAt(end + 1) >= stretch.last.term()
+                && source.entry(end + 1).isPresent()
+                && stretch.pieces.stream()
+                        .anyMatch(piece -> piece.last().equals(stretch.last) && piece.epoch() == source.epoch());
     }
 }

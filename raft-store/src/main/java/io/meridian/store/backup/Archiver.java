@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a leader's applied entries from its log to the archive. For one thread.
+ * Copies a leader's applied entries from its log to the archive. For one thread at a time.
  *
- * <p>The log does not wait for it. Where entries are cut off before they were copied, the archive has a gap and goes on
- * behind it; from there on it is worth something again once there is a new backup.
+ * <p>The log waits for it only so long. Where entries are cut off before they were copied, the archive has a gap and
+ * goes on behind it; from there on it is worth something again once there is a new backup.
  */
 final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
@@ -76,6 +76,14 @@ final class Archiver {
      * @param sendsAll whether a piece that is not full is sent too
      */
     void advance(boolean sendsAll) throws IOException {
+        try {
+            readAndSend(sendsAll);
+        } finally {
+            source.keepLogBehind(cursor == null ? 0 : cursor.read.index());
+        }
+    }
+
+    private void readAndSend(boolean sendsAll) throws IOException {
         Cursor at = cursor == null ? resume() : cursor;
         cursor = at;
         noteEpoch();

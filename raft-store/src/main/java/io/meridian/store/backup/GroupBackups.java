@@ -82,6 +82,12 @@ public final class GroupBackups {
 
     /** Makes a backup, then deletes what is kept no longer; blocks until both are done. One at a time. */
     public Backup backUp(Source source, Headway headway) throws IOException {
+        Duty leading = duty;
+        if (leading != null && leading.archiving.failure.isPresent()) {
+            // The backup's snapshot would cut off what the archive still lacks.
+            headway.tell("archiving the log", 0, 0);
+            leading.catchUp();
+        }
         Backup backup = new BackupWriter(files, source, headway).write(databases);
         madeIndex = backup.position().index();
         noteLast(backup);
@@ -114,7 +120,7 @@ public final class GroupBackups {
         return begun;
     }
 
-    /** What a leader does for as long as it leads. For one thread, which waits for the target. */
+    /** What a leader does for as long as it leads. For one thread at a time, which waits for the target. */
     public final class Duty {
         private final Source source;
         private final Executor backupThread;
@@ -123,6 +129,7 @@ public final class GroupBackups {
         private final Retry backingUp = new Retry("it has no new backup", 5 * SECOND_NANOS, 600 * SECOND_NANOS);
         private OptionalLong sentNanos = OptionalLong.empty();
         private @Nullable CompletableFuture<?> scheduled;
+        private boolean hasEnded;
         private volatile OptionalLong tickedNanos = OptionalLong.empty();
 
         private Duty(Source source, Executor backupThread) {
@@ -132,13 +139,19 @@ public final class GroupBackups {
         }
 
         /** Does what is due; to be called some times a second. A failure is logged, and tried again after a pause. */
-        public void tick(long nowNanos) {
+        public synchronized void tick(long nowNanos) {
             tickedNanos = OptionalLong.of(nowNanos);
             if (archiving.isDue(nowNanos) && archive(nowNanos) && archiver.hasBegun()) {
                 lookAtSchedule(nowNanos);
                 if (archiver.isRestorable(madeIndex)) {
                     archivedMillis.accumulateAndGet(archiver.archivedMillis(), Math::max);
                 }
+            }
+        }
+
+        private synchronized void catchUp() throws IOException {
+            if (!hasEnded) {
+                archiver.advance(true);
             }
         }
 
@@ -207,8 +220,9 @@ public final class GroupBackups {
         }
 
         /** Sends what has been applied and is not archived yet: there may be no next leader for a while. */
-        public void end() {
+        public synchronized void end() {
             duty = null;
+            hasEnded = true;
             try {
                 if (archiver.hasBegun()) {
                     archiver.advance(true);
@@ -218,6 +232,8 @@ public final class GroupBackups {
                         "group {}: its last entries are left to the next leader to archive: {}",
                         files.group(),
                         failed.toString());
+            } finally {
+                source.keepLogBehind(Long.MAX_VALUE);
             }
         }
     }

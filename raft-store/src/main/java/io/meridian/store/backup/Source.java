@@ -37,6 +37,13 @@ public interface Source {
     Optional<LogRecord> entry(long index);
 
     /**
+     * Has the log behind an index kept as for a replica that lags: while this one leads, and the disk has room.
+     *
+     * @param index {@link Long#MAX_VALUE} where none of it is needed
+     */
+    void keepLogBehind(long index);
+
+    /**
      * Saves a snapshot that has all which was acknowledged before the call, then adds up a digest. Blocks for a time in
      * proportion to the keys.
      */

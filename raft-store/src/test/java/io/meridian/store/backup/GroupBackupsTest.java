@@ -134,6 +134,36 @@ final class GroupBackupsTest extends BackupFixture {
     }
 
     @Test
+    void aNewLeaderGoesOnWhereItsLogWasCutJustAtTheArchivesEnd() throws IOException {
+        new Leader(history).write(3);
+        long archived = history.appliedIndex();
+        history.write(2);
+        history.cutAt(archived);
+        history.elect(11);
+
+        Leader next = new Leader(history);
+
+        assertThat(next.backups.gaps()).isZero();
+        recovers(Goal.ofIndex(archived + 1), history, archived + 1);
+    }
+
+    /** It is what an operator tries first, and each snapshot cuts the log. */
+    @Test
+    void aBackupThatIsOrderedWhileTheArchiveFailsSavesNoSnapshotBeforeThatHasCaughtUp() throws IOException {
+        Leader leader = new Leader(history);
+        target.putsLeft = 0;
+        leader.write(3);
+        long written = history.appliedIndex();
+
+        assertThatThrownBy(() -> leader.backups.backUp(history, Headway.NONE)).hasMessage("it is away");
+        assertThat(history.saves()).isEqualTo(1);
+
+        target.putsLeft = Integer.MAX_VALUE;
+        var _ = leader.backups.backUp(history, Headway.NONE);
+        recovers(Goal.ofIndex(written), history, written);
+    }
+
+    @Test
     void aBackupThatIsAheadOfTheArchiveIsToldFromAGap() throws IOException {
         Leader leader = new Leader(history);
         leader.write(3);

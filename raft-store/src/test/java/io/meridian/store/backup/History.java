@@ -39,6 +39,7 @@ final class History implements Source {
     private long version;
     private long nowMillis = BEGIN_MILLIS;
     private long firstIndex = 1;
+    private boolean hasNewerSnapshot;
     private int saves;
     private boolean tellsWrongDigest;
 
@@ -137,6 +138,12 @@ final class History implements Source {
         firstIndex = log.size() + 1L;
     }
 
+    /** Cuts off the entries up to an earlier snapshot, as each new one does. */
+    void cutAt(long index) {
+        firstIndex = index + 1;
+        hasNewerSnapshot = true;
+    }
+
     void tellWrongDigest() {
         tellsWrongDigest = true;
     }
@@ -193,10 +200,15 @@ final class History implements Source {
         return 0;
     }
 
-    /** A log knows the term of the snapshot that it was cut at. */
+    @Override
+    public void keepLogBehind(long index) {
+        // Only a test cuts this log.
+    }
+
+    /** A log knows the term of the entry that it was cut at only while that is the last one of its newest snapshot. */
     @Override
     public long termAt(long index) {
-        return index < Math.max(1, firstIndex - 1) || index > log.size()
+        return index < Math.max(1, hasNewerSnapshot ? firstIndex : firstIndex - 1) || index > log.size()
                 ? 0
                 : log.get((int) index - 1).term();
     }
