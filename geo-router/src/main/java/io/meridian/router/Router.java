@@ -312,15 +312,13 @@ public final class Router {
         topology = now;
         for (GroupRoute route : routes()) {
             now.findGroup(route.id()).filter(route::isOf).ifPresent(route::group);
-            if (epochOf(route.id(), now) > epochOf(route.id(), before)) {
+            if (hasOtherEpoch(route.id(), before, now)) {
                 route.remote().ifPresent(RemoteReplica::beginAnew);
             }
         }
         for (Database database : credentials.catalog().databases()) {
             Layout layout = layouts.afterSwitch(database.id());
-            if (layout.groups().stream()
-                    .map(GroupId::parse)
-                    .anyMatch(group -> epochOf(group, now) > epochOf(group, before))) {
+            if (layout.groups().stream().map(GroupId::parse).anyMatch(group -> hasOtherEpoch(group, before, now))) {
                 // What they were told, and what they keep in caches, may be lost; and other entries get those indexes.
                 layouts.forget(database.id(), now);
                 sessions.disconnect(database.id());
@@ -331,6 +329,11 @@ public final class Router {
                 sessions.disconnect(database.id());
             }
         }
+    }
+
+    /** An epoch also falls, where its fail-over is given up. A group that is removed has lost nothing by that. */
+    private static boolean hasOtherEpoch(GroupId group, Topology before, Topology now) {
+        return now.findGroup(group).isPresent() && epochOf(group, now) != epochOf(group, before);
     }
 
     static long epochOf(GroupId id, Topology topology) {

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -45,7 +46,8 @@ final class LostWrites implements Closeable {
      * What was lost.
      *
      * @param writes how many commands and transactions were written down
-     * @param isWhole false where the log begins behind the last entry that both have: only its snapshot has the rest
+     * @param isWhole false where the log begins behind the last entry that both have, or where that entry is not known:
+     *     the epoch names only its last terms
      */
     record Found(long writes, boolean isWhole) {}
 
@@ -54,23 +56,41 @@ final class LostWrites implements Closeable {
         this.commands = commands;
     }
 
-    /** Reads a log that nobody else has open; the files in the folder, which is made if need be, are synced. */
-    static Found save(Path logFolder, Epoch epoch, CommandTable commands, Path folder) throws IOException {
+    /**
+     * Reads a log that nobody else has open; the files in the folder, which is made if need be, are synced.
+     *
+     * @param leftAfter the entry behind which the log has left the epoch, for a fail-over that has been given up since
+     */
+    static Found save(Path logFolder, Epoch epoch, OptionalLong leftAfter, CommandTable commands, Path folder)
+            throws IOException {
         try (SegmentLog log = SegmentLog.open(logFolder, _ -> {});
                 LostWrites lost = new LostWrites(folder, commands)) {
-            long common = log.lastIndex();
-            while (common >= log.firstIndex()
-                    && Epochs.lacks(epoch, log.read(common).orElseThrow().term(), common)) {
-                common--;
+            long common = leftAfter.isPresent() ? leftAfter.getAsLong() : lastNotLacking(log, epoch);
+            // From the beginning: a lost entry may repeat a bundle that the group has.
+            for (long index = log.firstIndex(); common < log.lastIndex() && index <= log.lastIndex(); index++) {
+                lost.add(log.read(index).orElseThrow(), index > common);
             }
-            for (long index = common + 1; index <= log.lastIndex(); index++) {
-                lost.add(log.read(index).orElseThrow());
-            }
-            return new Found(lost.writes, common >= log.firstIndex() || common == 0);
+            boolean isWhole =
+                    leftAfter.isPresent() ? common + 1 >= log.firstIndex() : common == 0 || isKept(log, common, epoch);
+            return new Found(lost.writes, isWhole);
         }
     }
 
-    private void add(LogRecord record) throws IOException {
+    private static long lastNotLacking(SegmentLog log, Epoch epoch) throws IOException {
+        long index = log.lastIndex();
+        while (index >= log.firstIndex()
+                && Epochs.lacks(epoch, log.read(index).orElseThrow().term(), index)) {
+            index--;
+        }
+        return index;
+    }
+
+    private static boolean isKept(SegmentLog log, long index, Epoch epoch) throws IOException {
+        return index >= log.firstIndex()
+                && Epochs.has(epoch, log.read(index).orElseThrow().term(), index);
+    }
+
+    private void add(LogRecord record, boolean isLost) throws IOException {
         if (record.isOfRaft()) {
             return;
         }
@@ -80,7 +100,9 @@ final class LostWrites implements Closeable {
             if (section instanceof Section.Writes bundle
                     && bundle.sequence() > sequenceByOrigin.getOrDefault(bundle.origin(), 0L)) {
                 sequenceByOrigin.put(bundle.origin(), bundle.sequence());
-                add(bundle);
+                if (isLost) {
+                    add(bundle);
+                }
             }
         }
     }

@@ -111,6 +111,7 @@ public final class Members {
                 .setIsLeader(status.isLeader())
                 .setIsServing(status.isServing())
                 .setIsStopped(status.problem().isPresent() || hasParted || !raft.isStarted())
+                .setHasFailed(replica.hasFailed())
                 .setVoters(seats.voters().size())
                 .setVotes(seats.voters().contains(raft.self()))
                 .setAwaits(status.isLeader() ? changes.awaits() : "")
@@ -234,14 +235,15 @@ public final class Members {
             return;
         }
         LogId last = raft.lastEntry();
+        long afterIndex = epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex();
         if (epoch.getSource().equals(self) && Epochs.reaches(epoch, last)) {
             LOG.warn(
                     "group {} goes on from this node's entry {}, without its voters", replica.group(), last.getIndex());
             // By chance, so that two epochs that go on from the same log have no term in common either.
             long term = raft.storage().term() + ThreadLocalRandom.current().nextLong(TERM_GAP, 256 * TERM_GAP);
-            var _ = raft.restart(() -> folder.enterEpoch(epoch.getNumber(), term));
+            var _ = raft.restart(() -> folder.enterEpoch(epoch.getNumber(), afterIndex, term));
         } else if (last.getIndex() == 0 || Epochs.has(epoch, last.getTerm(), last.getIndex())) {
-            folder.enterEpoch(epoch.getNumber(), 0);
+            folder.enterEpoch(epoch.getNumber(), afterIndex, 0);
             if (last.getIndex() > 0) {
                 LOG.info(
                         "group {} was failed over and kept all of this node's entries, up to {}: nothing is set aside",

@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,8 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                 .resolve("lost")
                 .resolve(membership.group().replace('/', '-') + "-" + folder.replicaId());
         try {
-            LostWrites.Found found = LostWrites.save(folder.log(), membership.epoch(), commands, lost);
+            OptionalLong leftAfter = folder.lastIndexIn(membership.epoch().getNumber());
+            LostWrites.Found found = LostWrites.save(folder.log(), membership.epoch(), leftAfter, commands, lost);
             Files.move(
                     folder.directory(),
                     Files.createDirectories(lost).resolve("replica"),
@@ -64,7 +66,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                     membership.includes(options.node()) ? ", which copies it anew" : "",
                     lost,
                     found.writes(),
-                    found.isWhole() ? "" : " (it may lack earlier ones too, which only the replica's snapshot has)");
+                    found.isWhole() ? "" : " (it may lack earlier ones too, which only the replica has)");
         } catch (IOException failed) {
             throw new StoreException(
                     folder.directory() + " cannot be set aside in " + lost + ": " + FileTrouble.text(failed), failed);
@@ -98,6 +100,19 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         }
     }
 
+    /**
+     * Removes the files of a closed replica whose group is no more.
+     *
+     * @param isInDoubt whether they are kept, unread
+     */
+    void drop(Membership membership, boolean isInDoubt) {
+        if (isInDoubt) {
+            keep(membership, "the catalog was failed over, and may have forgotten the group");
+        } else {
+            delete(membership);
+        }
+    }
+
     /** Moves files out of the way without writing any of them down as lost: the group may have applied them all. */
     private void keep(Membership membership, String why) {
         try {
@@ -106,7 +121,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                     membership.group().replace('/', '-') + "-");
             Files.move(of(membership), kept.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
             LOG.warn(
-                    "this node is to have no replica of group {}. Its files are in {}, not deleted ({}): remove them once the group is seen to work",
+                    "this node is to have no replica of group {}. Its files are in {}, not deleted ({}): remove them once no data is missed",
                     membership.group(),
                     kept,
                     why);
@@ -116,7 +131,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     }
 
     /** Deletes the files of a closed replica, if there are any; where that fails, they only take space. */
-    void delete(Membership membership) {
+    private void delete(Membership membership) {
         // Moved first: the node may get a replica of the group again, and must not find half of this one then.
         Path dropped = options.directory().resolve("dropped");
         try {

@@ -56,9 +56,6 @@ public final class Store implements AutoCloseable {
     /** Tells an operator what a group without a leader lacks. */
     static final String MOST_MUST_RUN = " (more than half of its voters must run)";
 
-    /** Election timeouts that a write to the disk may take: an entry has up to 64 MiB, and others write too. */
-    private static final int HANGING_TIMEOUTS = 3;
-
     /** Ticks between two rounds of the work that waits for the disk, where nothing calls for it sooner. */
     private static final int QUIET_TICKS = 10;
 
@@ -78,7 +75,7 @@ public final class Store implements AutoCloseable {
     private final DiskSpace disk;
     private final OtherDisks otherDisks = new OtherDisks();
     private final OtherMemories otherMemories = new OtherMemories();
-    private final HangWatch hangWatch;
+    private final DiskWatch diskWatch;
     private final ScheduledThreadPoolExecutor timers;
     // Alarms have a thread of their own: a tick may take its time, and alarms must be on time.
     private final ScheduledThreadPoolExecutor alarms;
@@ -94,8 +91,6 @@ public final class Store implements AutoCloseable {
     private final Map<String, ReplicaFolder> folders = new ConcurrentHashMap<>();
     private final MemoryRoom room;
     private final long openedNanos = System.nanoTime();
-    // For lookAtSpace only.
-    private boolean isDiskLow;
     private final LongAccumulator memoryBytesPeak = new LongAccumulator(Math::max, 0);
 
     private Store(
@@ -117,12 +112,12 @@ public final class Store implements AutoCloseable {
         this.directories = new ReplicaDirectories(options, commands);
         this.lockFile = lockFile;
         this.disk = new DiskSpace(options.directory(), options.tuning().freeBytesMin());
-        this.hangWatch = new HangWatch(options.tuning().tickMillis(), System.nanoTime());
+        this.diskWatch = new DiskWatch(options, disk);
         this.timers = new ScheduledThreadPoolExecutor(1, threads("meridian-store-timer"));
         this.timers.setRemoveOnCancelPolicy(true);
         this.alarms = new ScheduledThreadPoolExecutor(1, threads("meridian-store-alarm"));
         this.diskWork = new Chore("meridian-store-disk", this::diskTick);
-        this.spaceWork = new Chore("meridian-store-space", this::lookAtSpace);
+        this.spaceWork = new Chore("meridian-store-space", diskWatch::lookAtSpace);
         this.background = new ThreadPoolExecutor(
                 BACKGROUND_THREADS,
                 BACKGROUND_THREADS,
@@ -265,12 +260,17 @@ public final class Store implements AutoCloseable {
         return open(membership, preferredLeader);
     }
 
-    /** Ends the node's replica of a group that is no more, and deletes its files; blocks some seconds at most. */
-    public void drop(Replica replica) {
+    /**
+     * Ends the node's replica of a group that is no more; blocks some seconds at most. Its files are deleted, or set
+     * aside where nobody may have ordered that.
+     *
+     * @param failedOver the version of the topology that has last failed over the catalog: it may have forgotten groups
+     */
+    public void drop(Replica replica, long failedOver) {
         replicas.remove(replica.group(), replica);
         folders.remove(replica.group());
         replica.close();
-        directories.delete(replica.membership());
+        directories.drop(replica.membership(), replica.membership().version() < failedOver);
     }
 
     /**
@@ -395,7 +395,7 @@ public final class Store implements AutoCloseable {
     }
 
     private void tick() {
-        lookWhetherDiskHangs();
+        diskWatch.lookWhetherItHangs(replicas.values());
         memoryBytesPeak.accumulate(memoryBytes());
         room.share(this::memoryByDatabase);
         if (otherMemories.isAny()) {
@@ -418,23 +418,6 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private void lookWhetherDiskHangs() {
-        long nanos = replicas.values().stream()
-                .mapToLong(Replica::writingNanos)
-                .max()
-                .orElse(0);
-        long patience = HANGING_TIMEOUTS * 1_000_000L * tuning().electionTimeoutMillis();
-        boolean isHanging = hangWatch.isHanging(nanos, patience, System.nanoTime());
-        if (isHanging != disk.isHanging()) {
-            disk.hangs(isHanging);
-            LOG.warn(
-                    isHanging
-                            ? "the disk of {} hangs: other nodes are to lead the groups that this node leads"
-                            : "the disk of {} works again",
-                    options.directory());
-        }
-    }
-
     private int highestLevel() {
         return replicas.values().stream()
                 .mapToInt(replica -> replica.groupLevel())
@@ -453,24 +436,6 @@ public final class Store implements AutoCloseable {
             levelFile.note(requiredLevel);
         } catch (IOException failed) {
             LOG.warn("the level of the groups in {} cannot be noted: {}", options.directory(), failed.toString());
-        }
-    }
-
-    /** A volume that is reached over a network lets this wait, too, while it hangs. */
-    private void lookAtSpace() {
-        try {
-            disk.look();
-        } catch (IOException failed) {
-            LOG.warn("the free space of {} is unknown: {}", options.directory(), failed.toString());
-        }
-        if (disk.isLow() != isDiskLow) {
-            isDiskLow = disk.isLow();
-            LOG.warn(
-                    isDiskLow
-                            ? "no space left in {} but a reserve of " + (tuning().freeBytesMin() >> 20)
-                                    + " MiB at most: the groups that this node leads take no writes until there is more"
-                            : "there is space again in {}: the groups that this node leads take writes",
-                    options.directory());
         }
     }
 

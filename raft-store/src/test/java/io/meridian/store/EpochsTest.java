@@ -11,10 +11,12 @@ import io.meridian.proto.Epoch;
 import io.meridian.proto.TermEnd;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,13 +63,40 @@ final class EpochsTest {
             log.append(List.of(record(4, 1, twice), record(5, 2, twice), record(6, 2, client.bundle("DEL k"))));
         }
 
-        LostWrites.Found found =
-                LostWrites.save(folder.resolve("log"), EPOCH, AllCommands.TABLE, folder.resolve("lost"));
-
-        assertThat(found).isEqualTo(new LostWrites.Found(2, true));
+        assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(2, true));
         assertThat(folder.resolve("lost/database-0.resp"))
                 .content()
                 .isEqualTo("*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n");
+    }
+
+    @Test
+    void aBundleThatTheGroupHasIsNotLostForHavingBeenSentAgain() throws Exception {
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            TestClient client = new TestClient();
+            log.append(List.of(record(1, 1, client.bundle("SET k v")), record(2, 1, client.bundle("SET k v"))));
+            Bundle twice = client.bundle("INCR n");
+            log.append(List.of(record(3, 1, twice), record(4, 2, twice)));
+        }
+
+        assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(0, true));
+    }
+
+    /** So it is after a second fail-over, when the source's log no longer reaches back to the first. */
+    @Test
+    void aLogThatIsOlderThanAllTermsOfTheEpochIsNotSaidToHaveLostNothing() throws Exception {
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            log.append(List.of(record(1, 1, new TestClient().bundle("SET k v"))));
+        }
+        Epoch second = Epoch.newBuilder()
+                .addTerms(TermEnd.newBuilder().setTerm(1L << 33).setIndex(900))
+                .build();
+
+        assertThat(lostWrites(second).isWhole()).isFalse();
+    }
+
+    private LostWrites.Found lostWrites(Epoch epoch) throws IOException {
+        return LostWrites.save(
+                folder.resolve("log"), epoch, OptionalLong.empty(), AllCommands.TABLE, folder.resolve("lost"));
     }
 
     private static LogRecord record(long index, long term, Bundle bundle) {

@@ -10,7 +10,11 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The files of one replica: {@code log}, {@code meta}, {@code snapshot}, and {@code replica}, which says whose they
@@ -36,6 +40,10 @@ public final class ReplicaFolder {
     private static final String SEAT = "seat";
     private static final String EPOCH = "epoch";
     private static final String FOUNDING_TERM = "founding-term";
+    /** The last epochs that the replica has entered, each as {@code number:afterIndex}. */
+    private static final String ENTERED = "entered";
+
+    private static final int EPOCHS_KEPT = 8;
     /**
      * Stands for the first replica of a node, where this replica joined later and never learnt its name. It tells an
      * empty voter there that it is not the first.
@@ -225,11 +233,34 @@ public final class ReplicaFolder {
     /**
      * Notes that log and seat belong to an epoch of the group from now on.
      *
+     * @param afterIndex the last entry that the epoch has kept of the one before
      * @param foundingTerm the term from which this replica is to lead the epoch's beginning; 0 where another one is
      */
-    public synchronized void enterEpoch(long number, long foundingTerm) throws IOException {
-        write(Map.of(EPOCH, Long.toString(number), FOUNDING_TERM, Long.toString(foundingTerm)));
+    public synchronized void enterEpoch(long number, long afterIndex, long foundingTerm) throws IOException {
+        NavigableMap<Long, Long> entered = enteredEpochs().headMap(number, true);
+        entered.put(number, afterIndex);
+        String last = entered.entrySet().stream()
+                .skip(Math.max(0, entered.size() - EPOCHS_KEPT))
+                .map(one -> one.getKey() + ":" + one.getValue())
+                .collect(Collectors.joining(" "));
+        write(Map.of(EPOCH, Long.toString(number), FOUNDING_TERM, Long.toString(foundingTerm), ENTERED, last));
         epoch = number;
+    }
+
+    /** The entry behind which the log has left an epoch for a later one; empty where it is not known to have. */
+    public OptionalLong lastIndexIn(long earlierEpoch) {
+        Map.Entry<Long, Long> next = enteredEpochs().higherEntry(earlierEpoch);
+        return next == null ? OptionalLong.empty() : OptionalLong.of(next.getValue());
+    }
+
+    private NavigableMap<Long, Long> enteredEpochs() {
+        NavigableMap<Long, Long> entered = new TreeMap<>();
+        identity.getOrDefault(ENTERED, "")
+                .lines()
+                .flatMap(line -> Stream.of(line.split(" ")))
+                .map(one -> one.split(":"))
+                .forEach(one -> entered.put(Long.parseLong(one[0]), Long.parseLong(one[1])));
+        return entered;
     }
 
     /** The number of the group's epoch that log and seat belong to. */

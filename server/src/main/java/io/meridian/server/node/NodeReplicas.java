@@ -84,6 +84,7 @@ final class NodeReplicas {
                         .collect(Collectors.toMap(
                                 node -> node.id().name(), node -> node.region().name())),
                 config.raft().mayRelay());
+        long failedOver = topology.catalogGroup().lineage().getEpoch().getNumber();
         for (Replica replica : store.replicas()) {
             long since = replica.membership().lineage().getSince();
             if (topology.findGroup(GroupId.parse(replica.group()))
@@ -91,7 +92,7 @@ final class NodeReplicas {
                     .isEmpty()) {
                 listeners.forEach(listener -> listener.dropped(replica.group()));
                 byGroup.remove(replica.group());
-                store.drop(replica);
+                store.drop(replica, failedOver);
             }
         }
         for (Group group : topology.groups()) {
@@ -106,8 +107,7 @@ final class NodeReplicas {
                 if (byGroup.remove(members.group()) != null) {
                     listeners.forEach(listener -> listener.dropped(members.group()));
                 }
-                store.release(
-                        members, topology.catalogGroup().lineage().getEpoch().getNumber());
+                store.release(members, failedOver);
             } else if (running.isPresent()) {
                 running.get().members().want(members, preferredLeader(group, topology));
             } else {

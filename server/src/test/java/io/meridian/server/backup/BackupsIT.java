@@ -80,14 +80,14 @@ final class BackupsIT {
             other = store.start(withoutLeader("other/0"));
             Await.until("the looks have stopped", BackupsIT::isWatchWaitingForThisThread);
             far.meters().forgetGroup("again/0");
-            store.drop(again);
+            store.drop(again, 0);
             again = store.start(withoutLeader("again/0"));
             assertThat(isMeasured("again/0")).isFalse();
         }
 
         Await.until("the new group is measured", () -> isMeasured("again/0"));
-        store.drop(again);
-        store.drop(other);
+        store.drop(again, 0);
+        store.drop(other, 0);
     }
 
     private static Membership withoutLeader(String group) {
