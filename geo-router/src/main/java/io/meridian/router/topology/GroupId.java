@@ -18,11 +18,11 @@ public record GroupId(RegionId home, int shard) implements Comparable<GroupId> {
         }
     }
 
-    /** Throws IllegalArgumentException for anything but {@code <region>/<shard>}. */
+    /** Throws IllegalArgumentException for anything but {@code <region>/<number>}. */
     public static GroupId parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
-            throw new IllegalArgumentException("'" + text + "' is not a group: expected <region>/<shard>");
+            throw new IllegalArgumentException("'" + text + "' is not a group: expected <region>/<number>");
         }
         return new GroupId(new RegionId(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
     }

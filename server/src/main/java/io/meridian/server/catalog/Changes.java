@@ -48,6 +48,12 @@ record Changes(CatalogKeeper keeper) {
                     && survey.leaderOf(survey.topology().catalogGroup()).isEmpty();
         }
 
+        /** Whether the same is under way, as for an operator who was interrupted and gives the order again. */
+        boolean repeats(Topology topology) {
+            Change last = topology.record().getChange();
+            return !isDryRun && last.getIsUnderWay() && last.getDescription().equals(description);
+        }
+
         /** Whether the topology's last change is this one. */
         boolean isLastOf(Topology topology) {
             Change last = topology.record().getChange();
@@ -66,7 +72,9 @@ record Changes(CatalogKeeper keeper) {
     /** Begins a change unless that was done already, and tells how far it is. Blocks some seconds at most. */
     Outcome make(Wish wish, Edit what) {
         Survey survey = keeper.survey(false);
-        return begun(wish, survey).orElseGet(() -> begin(wish, what, survey));
+        // Without a run, only the edit tells the order that is stuck from the one that puts it right.
+        boolean mayCorrect = wish.supersedes() && wish.run().isEmpty();
+        return begun(wish, survey).filter(_ -> !mayCorrect).orElseGet(() -> begin(wish, what, survey));
     }
 
     /** The same for an order that takes one change after the other, until the edit finds nothing more to do. */
@@ -81,7 +89,7 @@ record Changes(CatalogKeeper keeper) {
     }
 
     /** How far a change is that the topology knows of. */
-    private static Optional<Outcome> begun(Wish wish, Survey survey) {
+    static Optional<Outcome> begun(Wish wish, Survey survey) {
         return wish.isLastOf(survey.topology()) ? Optional.of(progress(survey)) : wish.earlierIn(survey.topology());
     }
 
@@ -95,10 +103,7 @@ record Changes(CatalogKeeper keeper) {
             what.make(edit, survey);
             Change last = now.record().getChange();
             if (!edit.isAny()) {
-                // An operator who was interrupted gives the same order again.
-                boolean isSame =
-                        last.getIsUnderWay() && last.getDescription().equals(wish.description()) && !wish.isDryRun();
-                return isSame ? progress(survey) : nothingToDo(wish, survey);
+                return wish.repeats(now) ? progress(survey) : nothingToDo(wish, survey);
             }
             if (last.getIsUnderWay() && !wish.supersedes()) {
                 throw new RefusedException("another change is under way: " + last.getDescription() + " ("
@@ -107,7 +112,10 @@ record Changes(CatalogKeeper keeper) {
             }
             Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             requireUnderstood(survey);
-            requireRoom(next, survey, keeper.memoryBytesMax());
+            Optional<String> lack = lackOfRoom(next, survey, keeper.memoryBytesMax());
+            if (lack.isPresent()) {
+                throw new RefusedException(lack.get());
+            }
             for (Group group : next.groups()) {
                 requireMajority(group, survey, wish);
             }
@@ -148,13 +156,13 @@ record Changes(CatalogKeeper keeper) {
     }
 
     /**
-     * Refuses to give a node of a limited region more groups than it has memory for. A move must keep within the limit.
-     * Other changes may go a little beyond it, as the nodes of a cache are always full; much more would end the node's
-     * process.
+     * Tells of a node of a limited region that would get more groups than it has memory for. A move must keep within
+     * the limit. Other changes may go a little beyond it, as the nodes of a cache are always full; much more would end
+     * the node's process.
      *
      * @param bytesMax this node's limit, which all are to have
      */
-    static void requireRoom(Topology next, Survey survey, long bytesMax) throws RefusedException {
+    static Optional<String> lackOfRoom(Topology next, Survey survey, long bytesMax) {
         Topology now = survey.topology();
         boolean beginsMove = next.move().isPresent() && now.move().isEmpty();
         for (NodeAddress node : next.nodes()) {
@@ -167,11 +175,12 @@ record Changes(CatalogKeeper keeper) {
             if (gains
                     && now.replicasMax(node.region()).isPresent()
                     && bytes - bytesMax > (beginsMove ? 0 : bytesMax / OVERFULL_PART)) {
-                throw new RefusedException("node " + node.id() + " would hold " + bytes + " bytes in the groups "
+                return Optional.of("node " + node.id() + " would hold " + bytes + " bytes in the groups "
                         + groups.stream().map(Group::id).toList() + ", and may hold " + bytesMax
                         + ": first add a node, raise limits.maxmemory, or remove keys");
             }
         }
+        return Optional.empty();
     }
 
     private static void requireMajority(Group next, Survey survey, Wish wish) throws RefusedException {
@@ -183,7 +192,7 @@ record Changes(CatalogKeeper keeper) {
         if (survey.leaderOf(before).isEmpty()) {
             throw new RefusedException(
                     "group " + next.id()
-                            + " has no leader: if its voters run, try again in a moment; else start them, or see 'admin fail-over'");
+                            + " has no leader, and a change needs one in each group: if its voters run, try again in a moment; else start them, or see 'admin fail-over'");
         }
         List<NodeId> away = new ArrayList<>();
         for (NodeId voter : next.voters()) {

@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Has groups whose voters are lost go on in another region, from the best copy that is left (ADR 0052).
@@ -32,16 +34,18 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
     /** Voters that have had so long to elect a leader will not. */
     private static final long ELECTING_MILLIS_MAX = 30_000;
 
+    private static final String MAY_BE_LOST = "What was acknowledged after the source was last whole may be lost: the"
+            + " entries known to be missing, and all that the old voters have taken since or still take";
+
     /** Begins the fail-over unless that was done already, and tells how far it is. Blocks some seconds at most. */
     Outcome make(Changes.Wish wish, Predicate<Group> isNamed, RegionId to) {
         Survey survey = keeper.survey(!wish.isLastOf(keeper.topology()));
+        return Changes.begun(wish, survey).orElseGet(() -> begin(wish, isNamed, to, survey));
+    }
+
+    /** Unlike other changes it waits for none that is under way, and is not refused for the sake of other groups. */
+    private Outcome begin(Changes.Wish wish, Predicate<Group> isNamed, RegionId to, Survey survey) {
         Topology now = survey.topology();
-        if (wish.isLastOf(now)) {
-            return Changes.progress(survey);
-        }
-        if (wish.earlierIn(now).isPresent()) {
-            return wish.earlierIn(now).orElseThrow();
-        }
         if (wish.isInDoubt(keeper.proposed(), survey)) {
             return Changes.inDoubt(now);
         }
@@ -50,7 +54,7 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 .filter(group -> survey.leaderOf(group).isEmpty())
                 .toList();
         if (lost.isEmpty()) {
-            return noneLost(wish, isNamed, survey);
+            return wish.repeats(now) ? Changes.progress(survey) : noneLost(wish, isNamed, survey);
         }
         try {
             TopologyEdit edit = new TopologyEdit(now);
@@ -72,13 +76,12 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 requireLost(group, survey);
                 plan(group, to, survey, edit, losses);
             }
+            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             if (wish.isDryRun()) {
-                return Outcome.done(
-                                "this would " + wish.description()
-                                        + ". What was acknowledged after the source was last whole may be lost: the entries known to be missing, and all that the old voters have taken since or still take")
+                return Outcome.done("this would " + wish.description() + ". " + MAY_BE_LOST
+                                + warnings(next, lost, survey, keeper.memoryBytesMax()))
                         .with(losses);
             }
-            Topology next = edit.ordered(wish.description(), wish.run(), survey::isLed, survey::mayVote);
             if (!isCatalogLost) {
                 return new Changes(keeper).propose(next, survey);
             }
@@ -89,6 +92,21 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
         }
     }
 
+    /** What else an operator should know before saying yes, a line each. */
+    static String warnings(Topology next, List<Group> lost, Survey survey, long memoryBytesMax) {
+        Optional<String> move = survey.topology()
+                .move()
+                .filter(underWay -> lost.stream()
+                        .map(group -> group.id().toString())
+                        .anyMatch(group -> group.equals(underWay.getSource()) || group.equals(underWay.getTarget())))
+                .map(underWay ->
+                        "a move is under way, and its switch may be among what is lost: " + underWay.getDescription());
+        return Stream.of(move, Changes.lackOfRoom(next, survey, memoryBytesMax))
+                .flatMap(Optional::stream)
+                .map(line -> "\n" + line)
+                .collect(Collectors.joining());
+    }
+
     private static Outcome noneLost(Changes.Wish wish, Predicate<Group> isNamed, Survey survey) {
         List<Group> groups = survey.topology().groups();
         // As after a switch-over that was not complete.
@@ -96,7 +114,7 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 .filter(group -> survey.leaderOf(group).isEmpty())
                 .findFirst();
         return other.map(group -> Outcome.refused("the group without a leader is " + group.id() + ", at home in "
-                        + group.home() + ": name it with --group"))
+                        + group.home() + ": name it with --from " + group.home() + ", or with --group"))
                 .or(() -> groups.stream()
                         .filter(isNamed)
                         .findFirst()
@@ -126,8 +144,8 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
         return survey.of(group).mapToLong(figure).min().orElse(Long.MAX_VALUE);
     }
 
-    private static void plan(Group group, RegionId to, Survey survey, TopologyEdit edit, Table losses)
-            throws RefusedException {
+    /** Has the edit fail a group over, and adds a row on what that may lose. */
+    static void plan(Group group, RegionId to, Survey survey, TopologyEdit edit, Table losses) throws RefusedException {
         Map<NodeId, ReplicaReport> copies = new TreeMap<>();
         for (NodeId node : survey.reports().keySet()) {
             survey.of(node, group)
@@ -143,7 +161,7 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                                 survey.topology().regionOf(copy.getKey().name()).equals(Optional.of(to))))
                 .orElseThrow(() -> new RefusedException("no node that answers has a copy of group " + group.id()));
         List<TermEnd> terms = best.getValue().getTermsList();
-        edit.moveHome(group.id(), to, survey::answers);
+        edit.moveHome(group.id(), to, node -> survey.answers(node) && !survey.hasFailed(node, group));
         edit.beginEpoch(
                 group.id(),
                 Epoch.newBuilder()
@@ -160,7 +178,11 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 best.getKey(),
                 index,
                 Math.max(0, committed - index),
-                seconds(least(survey, group, ReplicaReport::getStalenessMillis)),
+                // No other copy has more than the source, so what one of them had whole, the source has.
+                seconds(copies.values().stream()
+                        .mapToLong(ReplicaReport::getStalenessMillis)
+                        .min()
+                        .orElseThrow()),
                 seconds(least(survey, group, ReplicaReport::getLeaderSilenceMillis)));
     }
 

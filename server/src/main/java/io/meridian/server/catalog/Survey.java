@@ -51,6 +51,11 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
         return answers(node) && reports.getOrDefault(node, List.of()).stream().noneMatch(ReplicaReport::getIsStopped);
     }
 
+    /** Whether a node's replica of a group has stopped for good. */
+    boolean hasFailed(NodeId node, Group group) {
+        return of(node, group).filter(ReplicaReport::getHasFailed).isPresent();
+    }
+
     /** The report on a node's replica, unless that is of another epoch than the group's. */
     Optional<ReplicaReport> of(NodeId node, Group group) {
         return reports.getOrDefault(node, List.of()).stream()

@@ -81,7 +81,8 @@ public final class TopologyOrders {
                 new NodeId(request.one("name")),
                 new RegionId(request.one("region")),
                 HostPort.parse(request.one("peer")));
-        return changes.make(wish(request, "add node " + node.id() + " to " + node.region()), (edit, _) -> {
+        String description = "add node " + node.id() + " to " + node.region() + " at " + node.peer();
+        return changes.make(wish(request, description), (edit, _) -> {
             if (edit.now().nodesOf(node.region()).isEmpty()) {
                 throw new RefusedException(UnknownName.region(node.region(), edit.now()) + "; see 'admin add-region'");
             }

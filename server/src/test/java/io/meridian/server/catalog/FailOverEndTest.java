@@ -7,6 +7,7 @@ import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaReport;
+import io.meridian.proto.TermEnd;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
 import io.meridian.router.topology.NodeAddress;
@@ -16,6 +17,7 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.TopologyEdit;
 import io.meridian.router.topology.TopologyEdit.RefusedException;
+import io.meridian.server.admin.Table;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -93,6 +95,68 @@ final class FailOverEndTest {
 
         assertThat(survey.answers(SURVIVOR)).isTrue();
         assertThat(survey.mayVote(SURVIVOR)).isFalse();
+    }
+
+    @Test
+    void aReplicaThatHasFailedGetsNoVoteAndSaysNothingOfWhatIsLost() throws Exception {
+        Topology seed = new Topology("test", List.of(region("ap", "a", "b", "c"), region("us", "us-1")));
+        ReplicaReport lagging = ReplicaReport.newBuilder()
+                .setGroup("us/0")
+                .setStalenessMillis(3_600_000)
+                .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(5))
+                .build();
+        ReplicaReport failed = lagging.toBuilder()
+                .setStalenessMillis(40_000)
+                .setIsStopped(true)
+                .setHasFailed(true)
+                .build();
+        // An empty voter that waits for this very fail-over.
+        ReplicaReport empty =
+                ReplicaReport.newBuilder().setGroup("us/0").setIsStopped(true).build();
+        Survey survey = new Survey(
+                seed,
+                Map.of(
+                        new NodeId("a"),
+                        List.of(failed),
+                        new NodeId("b"),
+                        List.of(lagging),
+                        new NodeId("c"),
+                        List.of(empty)));
+        TopologyEdit edit = new TopologyEdit(seed);
+        Table losses = new Table("group", "source", "entry", "missing", "whole", "heard");
+
+        FailOver.plan(seed.group(LOST), new RegionId("ap"), survey, edit, losses);
+
+        assertThat(edit.now().group(LOST).voters()).containsExactlyInAnyOrder(new NodeId("b"), new NodeId("c"));
+        assertThat(losses.text()).contains("3600");
+    }
+
+    @Test
+    void aDryRunNamesAMoveOfAGroupThatIsLost() throws Exception {
+        TopologyEdit edit = new TopologyEdit(SEED);
+        edit.move(MoveRecord.newBuilder()
+                .setDescription("move shop")
+                .setSource("eu/0")
+                .setTarget("ap/0")
+                .build());
+        Topology moving = edit.ordered("move shop", "", _ -> true);
+        Survey survey = whereItLeads(moving, "ap/0");
+
+        assertThat(FailOver.warnings(moving, List.of(moving.group(FAILED_OVER)), survey, 1))
+                .contains("move shop");
+        assertThat(FailOver.warnings(moving, List.of(moving.group(LOST)), survey, 1))
+                .isEmpty();
+    }
+
+    @Test
+    void aFenceIsOfAGivenUpEpochOnlyForATopologyThatIsLaterAndDoesNotHaveIt() throws Exception {
+        Topology ofEu = ended(failedOver(SEED, FAILED_OVER));
+        Topology ofUs = ended(failedOver(SEED, LOST));
+        Layout.Fence fence = new Layout.Fence("eu/0", 1, 9, 1);
+
+        assertThat(SEED.isOfGivenUpEpoch(fence)).isFalse();
+        assertThat(ofEu.isOfGivenUpEpoch(fence)).isFalse();
+        assertThat(ofUs.isOfGivenUpEpoch(fence)).isTrue();
     }
 
     @Test
