@@ -3,6 +3,7 @@ package io.meridian.server.backup;
 
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
+import io.meridian.server.admin.Runs;
 import io.meridian.server.admin.Table;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -12,7 +13,6 @@ import io.meridian.store.backup.Headway;
 import io.meridian.store.files.FileTrouble;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,13 +23,10 @@ import java.util.stream.Collectors;
 
 /** The order {@code backup}: the node makes one of each of its replicas, whether it leads or not. */
 final class BackupOrder implements Order {
-    private static final int RUNS_KEPT = 8;
-
     private final Store store;
     private final Function<Replica, GroupBackups> groups;
     private final Executor backupThread;
-    // The last ones that were ordered, by name, the oldest first: how far each is. Guarded by the monitor.
-    private final LinkedHashMap<String, AtomicReference<Outcome>> runs = new LinkedHashMap<>();
+    private final Runs runs = new Runs("a backup");
 
     BackupOrder(Store store, Function<Replica, GroupBackups> groups, Executor backupThread) {
         this.store = store;
@@ -38,12 +35,8 @@ final class BackupOrder implements Order {
     }
 
     @Override
-    public synchronized Outcome give(Request request) {
+    public Outcome give(Request request) {
         String name = request.one("run");
-        AtomicReference<Outcome> known = runs.get(name);
-        if (known != null) {
-            return Objects.requireNonNull(known.get());
-        }
         Optional<String> only = request.optional("group");
         List<Replica> replicas = store.replicas().stream()
                 .filter(replica -> only.map(replica.group()::equals).orElse(true))
@@ -57,21 +50,12 @@ final class BackupOrder implements Order {
             return Outcome.done("this node would make a backup of "
                     + replicas.stream().map(Replica::group).collect(Collectors.joining(", ")));
         }
-        if (runs.values().stream().anyMatch(BackupOrder::isUnderWay)) {
-            return Outcome.underWay("waits for a backup that was ordered before");
-        }
-        Outcome taken = Outcome.underWay("begins as soon as this node makes no other backup");
-        AtomicReference<Outcome> run = new AtomicReference<>(taken);
-        backupThread.execute(() -> carryOut(replicas, run));
-        runs.put(name, run);
-        if (runs.size() > RUNS_KEPT) {
-            var _ = runs.pollFirstEntry();
-        }
-        return taken;
-    }
-
-    private static boolean isUnderWay(AtomicReference<Outcome> run) {
-        return Objects.requireNonNull(run.get()).state() == Outcome.State.UNDER_WAY;
+        return runs.give(name, () -> {
+            AtomicReference<Outcome> run =
+                    new AtomicReference<>(Outcome.underWay("begins as soon as this node makes no other backup"));
+            backupThread.execute(() -> carryOut(replicas, run));
+            return () -> Objects.requireNonNull(run.get());
+        });
     }
 
     private void carryOut(List<Replica> replicas, AtomicReference<Outcome> run) {

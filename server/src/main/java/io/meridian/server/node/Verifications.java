@@ -4,6 +4,7 @@ package io.meridian.server.node;
 import io.meridian.server.admin.Order;
 import io.meridian.server.admin.Outcome;
 import io.meridian.server.admin.Outcome.State;
+import io.meridian.server.admin.Runs;
 import io.meridian.server.admin.Table;
 import io.meridian.server.doctor.Finding;
 import io.meridian.server.metrics.Meters;
@@ -15,7 +16,6 @@ import io.meridian.store.Verifier;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Verifications.class);
-    private static final int RUNS_KEPT = 8;
 
     private final Verifier verifier;
     private final Store store;
@@ -48,10 +47,7 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
     private final Map<String, Set<String>> differing = new ConcurrentHashMap<>();
     // By group: when this node last found all replicas equal, in seconds since the epoch.
     private final Map<String, Long> equalSeconds = new ConcurrentHashMap<>();
-    // The last ones that operators have ordered, by name, the oldest first; guarded by the monitor.
-    private final LinkedHashMap<String, Run> ordered = new LinkedHashMap<>();
-
-    private record Run(List<Verification> found, Future<?> end) {}
+    private final Runs ordered = new Runs("a verification");
 
     /** Begins to verify, each interval, the groups that this node leads then. */
     Verifications(Store store, Duration interval, Meters meters) {
@@ -150,7 +146,7 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
     }
 
     @Override
-    public synchronized Outcome give(Request request) {
+    public Outcome give(Request request) {
         Optional<String> only = request.optional("group");
         List<Replica> replicas = replicas().stream()
                 .filter(replica -> only.map(replica.group()::equals).orElse(true))
@@ -159,30 +155,10 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
             return Outcome.done("this node would compare the replicas of "
                     + String.join(", ", replicas.stream().map(Replica::group).toList()));
         }
-        String name = request.one("run");
-        Run run = ordered.get(name);
-        if (run == null) {
-            if (!ordered.isEmpty() && !ordered.lastEntry().getValue().end().isDone()) {
-                return Outcome.underWay("waits for a verification that was ordered before");
-            }
-            if (ordered.size() == RUNS_KEPT) {
-                var _ = ordered.pollFirstEntry();
-            }
-            run = begin(replicas);
-            ordered.put(name, run);
-        }
-        return switch (run.end().state()) {
-            case RUNNING ->
-                Outcome.underWay("comparing: %d of %d groups done"
-                                .formatted(run.found().size(), replicas.size()))
-                        .at(run.found().size(), replicas.size());
-            case FAILED -> Outcome.refused("it failed: " + run.end().exceptionNow());
-            case CANCELLED -> Outcome.refused("the node stops");
-            case SUCCESS -> outcome(run.found());
-        };
+        return ordered.give(request.one("run"), () -> begin(replicas));
     }
 
-    private Run begin(List<Replica> replicas) {
+    private Runs.Run begin(List<Replica> replicas) {
         List<Verification> found = new CopyOnWriteArrayList<>();
         Future<?> end = thread.submit(() -> {
             for (Replica replica : replicas) {
@@ -190,7 +166,14 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
             }
             return found;
         });
-        return new Run(found, end);
+        return () -> switch (end.state()) {
+            case RUNNING ->
+                Outcome.underWay("comparing: %d of %d groups done".formatted(found.size(), replicas.size()))
+                        .at(found.size(), replicas.size());
+            case FAILED -> new Outcome(State.INCOMPLETE, "it failed: " + end.exceptionNow());
+            case CANCELLED -> Outcome.refused("the node stops");
+            case SUCCESS -> outcome(found);
+        };
     }
 
     private static Outcome outcome(List<Verification> found) {
