@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** In how many groups each node of a topology votes, and which votes should move so that a region's nodes are even. */
 public final class Votes {
     /** How many voters a group gets in a region that has enough nodes. */
-    static final int USUAL = 3;
+    public static final int USUAL = 3;
 
     /** A vote that moves between nodes which differ by less only makes them change places. */
     static final int UNEVEN = 2;

@@ -49,7 +49,7 @@ public final class BackupReader implements AutoCloseable {
      * @param group as the backup names it; empty for all
      * @param region what the node's region was called in the cluster that made the backup; empty for the same
      */
-    public record Wish(Goal goal, Optional<String> group, Optional<String> region) {
+    public record Selection(Goal goal, Optional<String> group, Optional<String> region) {
         /** Whether it names a moment for all groups, and so for all of a database that has moved. */
         boolean isOfAllGroups() {
             return group.isEmpty() && goal.index().isEmpty() && goal.backup().isEmpty();
@@ -84,7 +84,7 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /** Recovers each group as a restore would, and keeps nothing of it. */
-    public Outcome check(Wish wish) {
+    public Outcome check(Selection selection) {
         Set<String> saved;
         try {
             saved = GroupFiles.groups(target, cluster);
@@ -92,15 +92,15 @@ public final class BackupReader implements AutoCloseable {
             return Outcome.refused(FileTrouble.text(failed));
         }
         Collection<String> groups =
-                wish.group().isPresent() ? List.of(wish.group().get()) : saved;
+                selection.group().isPresent() ? List.of(selection.group().get()) : saved;
         if (groups.isEmpty()) {
             return new Outcome(Outcome.State.FAILED, target + " has no backup of cluster " + cluster);
         }
-        MovedDatabases moved = new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, wish)));
-        return each(groups, wish, "all that a restore needs is whole", group -> {
+        MovedDatabases moved = new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, selection)));
+        return each(groups, selection, "all that a restore needs is whole", group -> {
             // Its state is let go of before another group's is looked at.
-            Row row = whole(group, recover(group, wish), moved);
-            if (wish.isOfAllGroups()) {
+            Row row = whole(group, recover(group, selection), moved);
+            if (selection.isOfAllGroups()) {
                 for (Database database : config.catalog().databases()) {
                     var _ = moved.requireWhole(database, group);
                 }
@@ -163,26 +163,26 @@ public final class BackupReader implements AutoCloseable {
      *
      * @param store the directory of the node's store
      */
-    public Outcome restore(Wish wish, Path store, boolean isDryRun) {
+    public Outcome restore(Selection selection, Path store, boolean isDryRun) {
         Set<String> others;
         Set<String> saved;
         try {
             others = GroupFiles.groups(target, cluster);
-            saved = savedBy(wish.goal(), others);
+            saved = savedBy(selection.goal(), others);
         } catch (IOException failed) {
             return Outcome.refused(FileTrouble.text(failed));
         }
         // By the names that they have in the backup. Keys may have moved to one in which no database begins.
         Map<String, GroupId> groups = new TreeMap<>();
         for (GroupId own : ownGroups().toList()) {
-            String name = savedRegion(wish) + "/" + own.shard();
-            if (wish.group().map(name::equals).orElse(true) && (isFirstOfDatabase(own) || saved.contains(name))) {
+            String name = savedRegion(selection) + "/" + own.shard();
+            if (selection.group().map(name::equals).orElse(true) && (isFirstOfDatabase(own) || saved.contains(name))) {
                 groups.put(name, own);
             }
         }
         if (groups.isEmpty()) {
             return Outcome.refused("no database"
-                    + wish.group().map(group -> " of group " + group).orElse("")
+                    + selection.group().map(group -> " of group " + group).orElse("")
                     + " is at home in region " + config.region() + ": node " + config.node()
                     + " gets its copies from the other regions");
         }
@@ -193,20 +193,21 @@ public final class BackupReader implements AutoCloseable {
         } catch (StoreException taken) {
             return Outcome.refused(String.valueOf(taken.getMessage()));
         }
-        Fit fit = new Fit(wish, new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, wish))));
+        Fit fit = new Fit(
+                selection, new MovedDatabases(saved, group -> MovedDatabases.Seen.of(recover(group, selection))));
         // Before anything is written: else a restore that is given again with another time would leave groups of both.
         Map<String, Row> alreadyRestored = new TreeMap<>();
-        Optional<Outcome> unlike = checkRestored(groups, wish, fit, store, alreadyRestored);
+        Optional<Outcome> unlike = checkRestored(groups, selection, fit, store, alreadyRestored);
         if (unlike.isPresent()) {
             return unlike.get();
         }
         others.removeAll(groups.keySet());
-        if (wish.isOfAllGroups()) {
-            String prefix = savedRegion(wish) + "/";
+        if (selection.isOfAllGroups()) {
+            String prefix = savedRegion(selection) + "/";
             List<String> unused = others.stream()
                     .filter(group -> group.startsWith(prefix) && saved.contains(group))
                     .toList();
-            Optional<Outcome> hindrance = keysLeftIn(unused, wish, fit);
+            Optional<Outcome> hindrance = keysLeftIn(unused, selection, fit);
             if (hindrance.isPresent()) {
                 return hindrance.get();
             }
@@ -220,7 +221,7 @@ public final class BackupReader implements AutoCloseable {
             done += "\nnot restored here: " + String.join(", ", others)
                     + ". Each group needs a restore in the region that it is named after, wherever it was at home last";
         }
-        return each(groups.keySet(), wish, done, group -> {
+        return each(groups.keySet(), selection, done, group -> {
             Row there = alreadyRestored.get(group);
             if (there != null) {
                 return there;
@@ -236,7 +237,7 @@ public final class BackupReader implements AutoCloseable {
      * @param rows gets those groups
      */
     private static Optional<Outcome> checkRestored(
-            Map<String, GroupId> groups, Wish wish, Fit fit, Path store, Map<String, Row> rows) {
+            Map<String, GroupId> groups, Selection selection, Fit fit, Path store, Map<String, Row> rows) {
         Function<String, GroupId> ownOf = group -> Objects.requireNonNull(groups.get(group));
         List<String> restored = groups.keySet().stream()
                 .filter(group -> new RestoredReplica(store, ownOf.apply(group).toString()).exists())
@@ -244,7 +245,7 @@ public final class BackupReader implements AutoCloseable {
         if (restored.isEmpty()) {
             return Optional.empty();
         }
-        Outcome checked = each(restored, wish, "", group -> {
+        Outcome checked = each(restored, selection, "", group -> {
             GroupId own = ownOf.apply(group);
             Recovery.Recovered recovered = fit.recovered(group, own);
             Row row = Row.of(recovered);
@@ -267,11 +268,12 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /** Refuses to leave out groups of the region that have keys, though the configuration lacks them. */
-    private Optional<Outcome> keysLeftIn(List<String> unused, Wish wish, Fit fit) {
+    private Optional<Outcome> keysLeftIn(List<String> unused, Selection selection, Fit fit) {
         if (unused.isEmpty()) {
             return Optional.empty();
         }
-        Outcome checked = each(unused, wish, "", group -> Row.of(fit.recovered(group, newNameOf(group, wish))));
+        Outcome checked =
+                each(unused, selection, "", group -> Row.of(fit.recovered(group, newNameOf(group, selection))));
         return checked.state() == Outcome.State.DONE
                 ? Optional.empty()
                 : Optional.of(new Outcome(
@@ -299,25 +301,25 @@ public final class BackupReader implements AutoCloseable {
         return new Unchecked(Row.of(recovered), replica.write(recovered.state()));
     }
 
-    private Recovery.Recovered recover(String group, Wish wish) throws IOException {
+    private Recovery.Recovered recover(String group, Selection selection) throws IOException {
         return Recovery.recover(
                 new GroupFiles(target, cluster, group),
-                wish.goal(),
+                selection.goal(),
                 AllCommands.TABLE,
                 (step, done, total) -> headway.tell("group " + group + ": " + step, done, total),
                 // Keys may have moved here during the gap. Only the giving group's backup shows that, and only a
                 // restore of all groups reads it.
-                state -> wish.isOfAllGroups() && isUnused(state, newNameOf(group, wish)));
+                state -> selection.isOfAllGroups() && isUnused(state, newNameOf(group, selection)));
     }
 
     /** What the node's region is called in the backup. */
-    private String savedRegion(Wish wish) {
-        return wish.region().orElse(config.region().name());
+    private String savedRegion(Selection selection) {
+        return selection.region().orElse(config.region().name());
     }
 
-    private GroupId newNameOf(String group, Wish wish) {
+    private GroupId newNameOf(String group, Selection selection) {
         GroupId saved = GroupId.parse(group);
-        return saved.home().name().equals(savedRegion(wish)) ? new GroupId(config.region(), saved.shard()) : saved;
+        return saved.home().name().equals(savedRegion(selection)) ? new GroupId(config.region(), saved.shard()) : saved;
     }
 
     /** Whether a group has no keys, and no database is at home in it or on its way there. */
@@ -337,17 +339,17 @@ public final class BackupReader implements AutoCloseable {
 
     /** Recovers groups, and refuses one whose keys would be shown to the users of another database, or to nobody. */
     private final class Fit {
-        private final Wish wish;
+        private final Selection selection;
         private final MovedDatabases moved;
 
-        Fit(Wish wish, MovedDatabases moved) {
-            this.wish = wish;
+        Fit(Selection selection, MovedDatabases moved) {
+            this.selection = selection;
             this.moved = moved;
         }
 
         /** The group that the backup calls so, which is to be the other one in the new cluster. */
         Recovery.Recovered recovered(String group, GroupId own) throws IOException, StoreException {
-            Recovery.Recovered recovered = recover(group, wish);
+            Recovery.Recovered recovered = recover(group, selection);
             moved.note(group, recovered);
             GroupState state = recovered.state();
             for (Map.Entry<Integer, String> saved : recovered.databases().entrySet()) {
@@ -382,7 +384,7 @@ public final class BackupReader implements AutoCloseable {
                         + residence.group() + " cannot become " + own);
             }
             Layout holding =
-                    wish.isOfAllGroups() ? moved.requireWhole(database, residence.group()) : residence.layout();
+                    selection.isOfAllGroups() ? moved.requireWhole(database, residence.group()) : residence.layout();
             if (holding.generation() == 0 && !holding.placesLike(database.firstLayout())) {
                 throw new StoreException(name + " must begin in group " + holding.main() + ", as in the backup");
             }
@@ -416,9 +418,10 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /** Does the work for one group after the other, also where it has failed for one. */
-    private static Outcome each(Collection<String> groups, Wish wish, String done, GroupWork work) {
+    private static Outcome each(Collection<String> groups, Selection selection, String done, GroupWork work) {
         if (groups.size() > 1
-                && (wish.goal().index().isPresent() || wish.goal().backup().isPresent())) {
+                && (selection.goal().index().isPresent()
+                        || selection.goal().backup().isPresent())) {
             return Outcome.refused("an index or a backup is of one group: name one of " + groups + " with --group");
         }
         Table table = new Table("group", "backup", "index", "time", "keys", "digest", "problem");

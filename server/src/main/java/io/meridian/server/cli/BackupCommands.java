@@ -10,6 +10,7 @@ import io.meridian.server.node.StartException;
 import io.meridian.store.backup.Goal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -77,8 +78,7 @@ final class BackupCommands {
         }
 
         Outcome outcome(NodeConfig config, Function<BackupReader, Outcome> work) {
-            ProgressLine progress =
-                    new ProgressLine(spec.commandLine().getErr(), !asJson && ProgressLine.isAtTerminal());
+            ProgressLine progress = ProgressLine.of(spec.commandLine(), asJson);
             try {
                 return BackupReader.with(config, Optional.ofNullable(cluster), progress::tell, work);
             } finally {
@@ -119,6 +119,9 @@ final class BackupCommands {
 
     /** A command that recovers groups as they were at some point. */
     abstract static class Recovering extends Reading {
+        /** This machine's clock may differ from the cluster's by so much without a word. */
+        private static final Duration AHEAD_MAX = Duration.ofMinutes(1);
+
         @Option(
                 names = "--time",
                 paramLabel = "TIME",
@@ -139,15 +142,21 @@ final class BackupCommands {
         @Option(names = "--group", paramLabel = "GROUP", description = "Only this group, as the backup names it.")
         private @Nullable String group;
 
-        BackupReader.Wish wish(Optional<String> region) {
+        BackupReader.Selection selection(Optional<String> region) {
             if (time != null && index != null) {
                 throw new ParameterException(spec.commandLine(), "give --time or --index, not both");
+            }
+            if (time != null && time.isAfter(Instant.now().plus(AHEAD_MAX))) {
+                spec.commandLine()
+                        .getErr()
+                        .println("warning: " + time
+                                + " is in the future, so this takes the newest state: is its zone right?");
             }
             Goal goal = new Goal(
                     Optional.ofNullable(backup),
                     index == null ? OptionalLong.empty() : OptionalLong.of(index),
                     Optional.ofNullable(time));
-            return new BackupReader.Wish(goal, Optional.ofNullable(group), region);
+            return new BackupReader.Selection(goal, Optional.ofNullable(group), region);
         }
     }
 
@@ -164,8 +173,8 @@ final class BackupCommands {
     static final class Check extends Recovering {
         @Override
         public Integer call() throws StartException {
-            BackupReader.Wish wish = wish(Optional.empty());
-            return carryOut(config(), reader -> reader.check(wish));
+            BackupReader.Selection selection = selection(Optional.empty());
+            return carryOut(config(), reader -> reader.check(selection));
         }
     }
 
@@ -191,7 +200,7 @@ final class BackupCommands {
 
         @Override
         public Integer call() throws StartException, IOException {
-            BackupReader.Wish wish = wish(Optional.ofNullable(region));
+            BackupReader.Selection selection = selection(Optional.ofNullable(region));
             NodeConfig config = config();
             Outcome name = outcome(config, BackupReader::checkName);
             if (name.state() != Outcome.State.DONE) {
@@ -199,10 +208,10 @@ final class BackupCommands {
             }
             Path store = config.data().resolve("store");
             if (isDryRun) {
-                return carryOut(config, reader -> reader.restore(wish, store, true));
+                return carryOut(config, reader -> reader.restore(selection, store, true));
             }
             try (NodeDirectory _ = NodeDirectory.open(config)) {
-                return carryOut(config, reader -> reader.restore(wish, store, false));
+                return carryOut(config, reader -> reader.restore(selection, store, false));
             }
         }
     }

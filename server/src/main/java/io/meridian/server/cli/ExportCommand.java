@@ -111,7 +111,7 @@ final class ExportCommand extends OrderCommand.Changing {
     /** Writes all that is behind the file's head, and returns the head. */
     private byte[] fetchPieces(AdminPort port, OutputStream out)
             throws IOException, StartException, InterruptedException {
-        ProgressLine progress = new ProgressLine(spec().commandLine().getErr(), ProgressLine.isAtTerminal());
+        ProgressLine progress = progressLine();
         try {
             long number = 0;
             while (true) {

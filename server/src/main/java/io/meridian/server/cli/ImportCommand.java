@@ -99,7 +99,7 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr(), !asJson && ProgressLine.isAtTerminal());
+        ProgressLine progress = ProgressLine.of(spec.commandLine(), asJson);
         Import work;
         Supplier<Outcome> run;
         try {

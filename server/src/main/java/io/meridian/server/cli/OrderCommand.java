@@ -93,7 +93,7 @@ abstract class OrderCommand implements Callable<Integer> {
         if (isDryRun) {
             parameters.add(new Parameter(Order.Request.DRY_RUN, ""));
         }
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr(), !asJson && ProgressLine.isAtTerminal());
+        ProgressLine progress = progressLine();
         HttpResponse<String> answer = port.give(spec.name(), parameters);
         boolean wasUnderWay = false;
         try {
@@ -113,6 +113,10 @@ abstract class OrderCommand implements Callable<Integer> {
         }
         out.flush();
         return exit;
+    }
+
+    ProgressLine progressLine() {
+        return ProgressLine.of(spec.commandLine(), asJson);
     }
 
     /** Tells a text, with the count that an answer has. */

@@ -4,6 +4,7 @@ package io.meridian.server.cli;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
+import picocli.CommandLine;
 
 /** Tells how far a long command is: on a terminal one line with a bar, elsewhere a line for each new text. */
 final class ProgressLine {
@@ -23,9 +24,12 @@ final class ProgressLine {
         this.isTerminal = isTerminal;
     }
 
-    /** Whether a person sits at this process' input and output. */
-    static boolean isAtTerminal() {
-        return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    /** The line of a command: with a bar only where a person sits at its input and output, and reads no JSON. */
+    static ProgressLine of(CommandLine command, boolean isJson) {
+        boolean isTerminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent();
+        return new ProgressLine(command.getErr(), isTerminal && !isJson);
     }
 
     /** @param total 0 where nothing is counted */

@@ -14,6 +14,7 @@ import io.meridian.router.topology.RegionId;
 import io.meridian.router.topology.Seeding;
 import io.meridian.router.topology.Topology;
 import io.meridian.router.topology.User;
+import io.meridian.router.topology.Votes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,12 +92,26 @@ final class NodeConfigBuilder {
     /** Adds a problem for each pair of values that do not go together. */
     void findContradictions(List<Problem> warnings) {
         checkNodes(warnings);
+        checkCatalog(warnings);
         checkListen(warnings);
         checkDatabases(warnings);
         tokens.read();
         BackupSettings.check(values, this::report);
         if (values.get(Settings.SESSION_PATIENCE).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {
             report(Settings.SESSION_PATIENCE.name(), "must be shorter than 'timeouts.request'");
+        }
+    }
+
+    /** The first group by name keeps the catalog, and members change only while that has a leader. */
+    private void checkCatalog(List<Problem> warnings) {
+        List<String> regions = values.below("regions").stream().sorted().toList();
+        if (regions.stream().anyMatch(region -> nodesOf(region).size() >= Votes.USUAL)
+                && nodesOf(regions.getFirst()).size() < Votes.USUAL) {
+            warn(
+                    warnings,
+                    "regions." + regions.getFirst(),
+                    "is the first by name, so a cluster that begins with this file keeps its catalog there: with fewer"
+                            + " than three nodes, the loss of one needs a fail-over before any member can be changed");
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -103,7 +104,14 @@ final class RedisLink implements AutoCloseable {
         SSLParameters parameters = secured.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         secured.setSSLParameters(parameters);
-        secured.startHandshake();
+        try {
+            secured.startHandshake();
+        } catch (SSLHandshakeException refused) {
+            throw new IOException(
+                    "no TLS connection: if its certificate is of an authority of your own, name that with --cacert,"
+                            + " for the source with --source-cacert (" + refused.getMessage() + ")",
+                    refused);
+        }
         return secured;
     }
 

@@ -35,6 +35,27 @@ final class GroupSettingsTest {
     }
 
     @Test
+    void aCatalogInASmallRegionBesideALargeOneIsWarnedOf() throws ConfigException {
+        assertThat(warningsWithSmallRegion("ap")).contains("'regions.ap' is the first by name");
+        assertThat(warningsWithSmallRegion("za")).doesNotContain("catalog");
+    }
+
+    private static String warningsWithSmallRegion(String name) throws ConfigException {
+        String node = """
+            cluster: demo
+            node: a
+            data: /var/lib/meridian
+            regions:
+              us: {nodes: {a: "10.0.0.1:7400", b: "10.0.0.2:7400", c: "10.0.0.3:7400"}}
+              %s: {nodes: {d: "10.1.0.1:7400"}}
+            databases: {first: {home: us}}
+            """.formatted(name);
+        return ConfigLoader.parse("node.yaml", node, Path.of(""), Map.of())
+                .warnings()
+                .toString();
+    }
+
+    @Test
     void aGroupThatItsHomeDoesNotBeginWithIsRefused() {
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> parse(3))

@@ -114,7 +114,7 @@ final class GroupsIT {
 
     /** What a dry run of a restore says. */
     private String restorable(String file) throws ConfigException {
-        BackupReader.Wish all = new BackupReader.Wish(Goal.NEWEST, Optional.empty(), Optional.empty());
+        BackupReader.Selection all = new BackupReader.Selection(Goal.NEWEST, Optional.empty(), Optional.empty());
         return BackupReader.with(
                         parse(file),
                         Optional.empty(),

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+
+final class ProgressLineTest {
+    private final StringWriter printed = new StringWriter();
+
+    @Test
+    void aTerminalGetsOneLineWithABarThatIsGoneInTheEnd() {
+        ProgressLine line = new ProgressLine(new PrintWriter(printed), true);
+
+        line.tell("copies\nkeys", 1, 4);
+        line.end();
+
+        assertThat(printed).hasToString("\r\033[K[######------------------]  25% copies keys\r\033[K");
+    }
+
+    @Test
+    void aLogGetsEachTextOnce() {
+        ProgressLine line = new ProgressLine(new PrintWriter(printed), false);
+
+        line.tell("copies", 1, 4);
+        line.tell("copies", 2, 4);
+        line.tell("switches", 3, 4);
+        line.end();
+
+        assertThat(printed.toString().lines()).containsExactly("copies", "switches");
+    }
+}
