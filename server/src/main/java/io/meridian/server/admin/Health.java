@@ -28,6 +28,11 @@ public final class Health {
     @FunctionalInterface
     public interface Check {
         Optional<String> problem();
+
+        /** What to say where there is no problem. */
+        default String remark() {
+            return "ok";
+        }
     }
 
     /** Completes once this node has applied all that its groups' leaders had committed at the call; else fails. */
@@ -133,7 +138,7 @@ public final class Health {
             text.append(problem.isEmpty() ? "[+]" : "[-]")
                     .append(check.getKey())
                     .append(' ')
-                    .append(problem.orElse("ok").replace('\n', ' '))
+                    .append(problem.orElseGet(check.getValue()::remark).replace('\n', ' '))
                     .append('\n');
         }
         return new Report(isGood, text.toString());

@@ -42,8 +42,24 @@ record Upgrade(Checkups checkups) {
                 .orElseGet(() -> Outcome.done("node " + node + " may be restarted now"));
     }
 
-    /** Why a group would lack a majority without this node; empty where none would. */
     private Optional<String> objection(String node) {
+        return lackOfVoters(node).or(() -> lossOfReads(node));
+    }
+
+    /** A replica that starts answers nothing until it has heard a leader: it knows neither the time nor the users. */
+    private Optional<String> lossOfReads(String node) {
+        return checkups.topology().groups().stream()
+                .filter(group -> !checkups.hasLeader(group)
+                        && checkups.replica(node, group)
+                                .filter(ReplicaCheckup::getServes)
+                                .isPresent())
+                .findFirst()
+                .map(group -> "group " + group.id()
+                        + " has no leader, and the node would answer no reads of it until there is one");
+    }
+
+    /** Why a group would lack a majority without this node; empty where none would. */
+    private Optional<String> lackOfVoters(String node) {
         for (Group group : checkups.topology().groups()) {
             if (checkups.topology().record().getChange().getIsUnderWay() && !isOut(node, group)) {
                 // The topology has the voters that the group is to have, not those that it has.

@@ -21,8 +21,13 @@ import java.util.function.Supplier;
  *
  * @param isNeeded whether it is waited for however long, see {@link #isNeeded(Group, NodeId, RegionId)}
  * @param nanosSinceStart how long the node has run
+ * @param otherProblem what else keeps the node from serving the group's keys
  */
-record ReplicaReadiness(BooleanSupplier isNeeded, Supplier<ReplicaStatus> replica, LongSupplier nanosSinceStart)
+record ReplicaReadiness(
+        BooleanSupplier isNeeded,
+        Supplier<ReplicaStatus> replica,
+        LongSupplier nanosSinceStart,
+        Health.Check otherProblem)
         implements Health.Check {
     static final Duration REMOTE_PATIENCE = Duration.ofMinutes(1);
 
@@ -33,6 +38,15 @@ record ReplicaReadiness(BooleanSupplier isNeeded, Supplier<ReplicaStatus> replic
 
     @Override
     public Optional<String> problem() {
+        return ofReplica().or(otherProblem::problem);
+    }
+
+    @Override
+    public String remark() {
+        return replica.get().isServing() ? "ok" : "is not waited for: its keys can be read only through its leader";
+    }
+
+    private Optional<String> ofReplica() {
         ReplicaStatus status = replica.get();
         if (status.isServing()) {
             return Optional.empty();

@@ -71,6 +71,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -505,11 +506,10 @@ public final class Serving implements AutoCloseable {
                                 .isPresent();
                 health.aliveWhile(
                         "group " + replica.group(), () -> replica.status().problem());
-                ReplicaReadiness readiness = new ReplicaReadiness(
-                        isNeeded, replica::status, () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos);
+                LongSupplier nanos = () -> isLate ? Long.MAX_VALUE : System.nanoTime() - startedNanos;
+                Health.Check moves = () -> whereabouts().unfollowed(replica);
                 health.readyWhile(
-                        "group " + replica.group(),
-                        () -> readiness.problem().or(() -> whereabouts().unfollowed(replica)));
+                        "group " + replica.group(), new ReplicaReadiness(isNeeded, replica::status, nanos, moves));
             }
 
             @Override

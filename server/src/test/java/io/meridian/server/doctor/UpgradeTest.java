@@ -94,6 +94,15 @@ final class UpgradeTest {
     }
 
     @Test
+    void whileARegionIsLostNoNodeMayBeRestartedThatStillAnswersItsReads() {
+        cluster.silent("eu-1").all(node -> node.getReplicasBuilder(1).setStalenessMillis(60_000));
+        assertThat(outcome("may-restart", "us-2").message()).contains("group eu/0 has no leader");
+
+        cluster.node("us-2", node -> node.getReplicasBuilder(1).setServes(false));
+        assertThat(mayRestart("us-2")).isEqualTo(State.DONE);
+    }
+
+    @Test
     void aNodeWhoseReplicaHasStoppedCostsNothingButASilentOneMay() {
         cluster.silent("us-3").replica("us-2", replica -> replica.setProblem("broken"));
 

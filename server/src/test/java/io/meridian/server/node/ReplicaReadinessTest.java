@@ -8,6 +8,7 @@ import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.RegionId;
+import io.meridian.server.admin.Health;
 import io.meridian.store.ReplicaStatus;
 import io.meridian.store.ReplicaStatus.Role;
 import java.util.List;
@@ -24,6 +25,11 @@ class ReplicaReadinessTest {
 
     private static Optional<String> problem(
             boolean isHome, boolean isServing, Optional<String> stopped, Optional<String> hindrance, long nanos) {
+        return readiness(isHome, isServing, stopped, hindrance, nanos).problem();
+    }
+
+    private static ReplicaReadiness readiness(
+            boolean isHome, boolean isServing, Optional<String> stopped, Optional<String> hindrance, long nanos) {
         ReplicaStatus status = new ReplicaStatus(
                 "us/0",
                 isHome ? Role.FOLLOWER : Role.LEARNER,
@@ -36,7 +42,7 @@ class ReplicaReadinessTest {
                 1,
                 stopped,
                 hindrance);
-        return new ReplicaReadiness(() -> isHome, () -> status, () -> nanos).problem();
+        return new ReplicaReadiness(() -> isHome, () -> status, () -> nanos, Optional::empty);
     }
 
     @Test
@@ -55,6 +61,16 @@ class ReplicaReadinessTest {
     void aReplicaOfAnotherRegionIsWaitedForAMinute() {
         assertThat(problem(false, false, Optional.empty(), PATIENCE - 1)).contains("has not caught up yet");
         assertThat(problem(false, false, Optional.empty(), PATIENCE)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatIsNoLongerWaitedForIsNotCalledOk() {
+        Health health = new Health();
+        health.readyWhile("late", readiness(false, false, Optional.empty(), Optional.empty(), PATIENCE));
+        health.readyWhile("well", readiness(false, true, Optional.empty(), Optional.empty(), PATIENCE));
+
+        assertThat(health.ready().isGood()).isTrue();
+        assertThat(health.ready().text()).contains("[+]late is not waited for", "[+]well ok");
     }
 
     /** Its disk may have no room for other regions' data, and yet enough for its own region's. */
