@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 
 /** The checks of what a node runs on: disk, clock, memory and certificate. */
 public final class MachineChecks {
@@ -108,6 +110,30 @@ public final class MachineChecks {
                 "a synced write to its disk takes " + median + " ms",
                 "Find what else uses the disk, or give the node a faster one. Until then, 'meridian admin hand-over'"
                         + " there has others lead."));
+    }
+
+    /** Tells of what fail-overs have set aside in a store's directory, until somebody has removed it. */
+    public static List<Finding> setAside(Path store) throws IOException {
+        List<Finding> found = new ArrayList<>();
+        for (String name : List.of("lost", "kept")) {
+            if (hasEntries(store.resolve(name))) {
+                found.add(new Finding(
+                        Severity.NOTE,
+                        "set-aside",
+                        store.resolve(name) + " may have writes that a fail-over has lost",
+                        "Replay what is needed, from one node only, then remove the folder on each: see"
+                                + " docs/operations.md#a-lost-region."));
+            }
+        }
+        return found;
+    }
+
+    private static boolean hasEntries(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.findAny().isPresent();
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     public static List<Finding> clock(Store store) {

@@ -304,7 +304,7 @@ public final class Node implements AutoCloseable {
                                 serving.router().layouts())
                         .addTo(orders));
         doctor.check("verifications", verifications::findings);
-        oversight.addChecks(serving, config.data(), certificates);
+        oversight.addChecks(serving, config, certificates);
         // Last, and so closed first: others count on a node only while all of it runs.
         started("doctor", doctor.attend(serving.store(), serving::topology, orders));
         orders.complete();

@@ -4,12 +4,13 @@ package io.meridian.server.node;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.topology.Database;
 import io.meridian.router.trace.Tracer;
+import io.meridian.server.config.NodeConfig;
 import io.meridian.server.doctor.Doctor;
 import io.meridian.server.doctor.LoadChecks;
 import io.meridian.server.doctor.MachineChecks;
+import io.meridian.server.doctor.SeedCheck;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Store;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,18 +24,20 @@ public record Oversight(Audit audit, Optional<Tracer> tracer, Doctor doctor) {
     }
 
     /** Gives the doctor the checks that every node has. */
-    void addChecks(Serving serving, Path data, Optional<Certificates> certificates) {
+    void addChecks(Serving serving, NodeConfig config, Optional<Certificates> certificates) {
         Store store = serving.store();
         Supplier<List<Database>> databases =
                 () -> serving.router().credentials().catalog().databases();
         doctor.check("the disk", () -> MachineChecks.disk(store));
-        doctor.check("the disk's pace", () -> MachineChecks.syncs(store, data));
+        doctor.check("the disk's pace", () -> MachineChecks.syncs(store, config.data()));
+        doctor.check("lost writes", () -> MachineChecks.setAside(config.data().resolve(NodeDirectory.STORE)));
         doctor.check("the clock", () -> MachineChecks.clock(store));
         doctor.check("memory", () -> MachineChecks.memory(store, databases.get()));
         doctor.check("clients", () -> LoadChecks.commands(serving.router()));
         doctor.check("big keys", () -> LoadChecks.bigKeys(store, databases.get()));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("where keys are", serving.whereabouts()::findings);
+        doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));
         certificates.ifPresent(own -> doctor.check(
                 "the certificate",
                 () -> MachineChecks.certificate(Instant.ofEpochMilli(own.endMillis()), Instant.now())));

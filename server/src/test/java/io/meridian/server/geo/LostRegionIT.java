@@ -22,6 +22,7 @@ import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import io.meridian.store.Members;
 import io.meridian.store.Replica;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,6 +161,84 @@ final class LostRegionIT {
             Layouts layouts = cluster.node("eu-1").router().layouts();
             layouts.switchTo(0, opened.moved(Bytes.of("moved:"), "ap/0").with(lost), 0);
             assertThat(layouts.now(0).generation()).isEqualTo(opened.generation());
+        }
+    }
+
+    /** Region eu has heard of nothing that ap did while it was away, and its version of the topology wins. */
+    @Test
+    void whatASideHasDoneWhoseFailOverIsGivenUpIsKeptAndNothingElseIsCalledLost() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 1, 0, "").with("raft: {election: 700ms}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            try (Client before = clientOfEu(cluster, "ap-1")) {
+                assertThat(before.run("INCR kept")).isEqualTo("1");
+            }
+            cluster.kill("eu-1");
+            operator.carryOut("ap-1", "fail-over?from=eu&to=ap&run=1&accept-loss");
+            // With one voter it does not begin while eu-1 is away, but it has its files.
+            Await.until("a group is added", () -> {
+                var _ = operator.give("ap-1", "add-group?region=ap&run=2");
+                return cluster.node("ap-1").store().replica("ap/1").isPresent();
+            });
+            try (Client meanwhile = clientOfEu(cluster, "ap-1")) {
+                assertThat(meanwhile.run("INCR lost")).isEqualTo("1");
+            }
+            cluster.roundTripMillis(600_000);
+            cluster.start("eu-1");
+            operator.carryOut("eu-1", "fail-over?from=ap&to=eu&run=3&accept-loss");
+
+            cluster.roundTripMillis(0);
+            // Anew: what the old connections hold stays on its way for minutes.
+            cluster.stop("eu-1");
+            cluster.start("eu-1");
+
+            Path store = folder.resolve("ap-1/store");
+            Await.until(
+                    "ap goes by the topology of eu",
+                    () -> operator.carryOut("eu-1", "topology")
+                                    .lines()
+                                    .filter(line -> line.contains(" up "))
+                                    .count()
+                            == 2);
+            try (Stream<Path> files = Files.walk(store.resolve("lost"))) {
+                assertThat(files.filter(file -> file.endsWith("database-1.resp")))
+                        .singleElement(InstanceOfAssertFactories.PATH)
+                        .content()
+                        .isEqualTo("*2\r\n$4\r\nINCR\r\n$4\r\nlost\r\n");
+            }
+            assertThat(store.resolve("kept")).isDirectoryContaining("glob:**/ap-1-*");
+            Await.until(
+                    "the doctor tells of both",
+                    () -> operator.give("eu-1", "doctor")
+                            .body()
+                            .matches("(?s).*store/lost.*store/kept.*|.*store/kept.*store/lost.*"));
+        }
+    }
+
+    private static Client clientOfEu(LocalCluster cluster, String node) {
+        return Client.open(node, cluster.resp(node), 3, "default", LocalCluster.token("eu"));
+    }
+
+    /** The command line has a new run each time, and by then the groups are at home elsewhere. */
+    @Test
+    void aFailOverThatIsGivenAgainIsWatchedUntilTheGroupTakesWrites() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "").with("raft: {election: 700ms}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            cluster.kill("ap-1", "ap-2", "ap-3");
+            String order = "fail-over?from=ap&to=eu&accept-loss&run=";
+            operator.carryOut("eu-2", order + "1&dry-run");
+            assertThat(operator.give("eu-2", order + 1).statusCode()).isEqualTo(202);
+
+            HttpResponse<String> again = operator.give("eu-2", order + 2);
+
+            if (cluster.node("eu-2").topology().record().getChange().getIsUnderWay()) {
+                assertThat(again.statusCode()).as(again.body()).isEqualTo(202);
+            }
+            operator.carryOut("eu-2", order + 2);
+            try (Client client = cluster.client("eu-1")) {
+                assertThat(client.run("SET k v")).isEqualTo("OK");
+            }
         }
     }
 

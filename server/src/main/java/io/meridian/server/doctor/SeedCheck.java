@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.doctor;
+
+import io.meridian.router.topology.NodeAddress;
+import io.meridian.router.topology.NodeId;
+import io.meridian.router.topology.RegionId;
+import io.meridian.router.topology.Topology;
+import io.meridian.server.doctor.Finding.Severity;
+import java.util.List;
+
+/** Checks that a node would find its cluster after a lost disk, when it knows only the nodes in its configuration. */
+public final class SeedCheck {
+    private static final String CHECK = "few-seeds";
+    private static final String REMEDY = "Put the cluster's present nodes under 'regions' in its configuration. That"
+            + " counts from its next start on, and so in time if its disk is lost: it needs no restart now.";
+
+    private SeedCheck() {}
+
+    /**
+     * What a node's configuration lacks of the members; empty for nothing that matters.
+     *
+     * @param configured the nodes that the configuration had when the node started
+     * @param now the cluster's members
+     */
+    public static List<Finding> findings(NodeId self, Topology configured, Topology now) {
+        RegionId region = configured.node(self).region();
+        List<NodeAddress> others = now.nodes().stream()
+                .filter(node -> !node.id().equals(self) && !now.isLeaving(node.id()))
+                .toList();
+        List<NodeAddress> named = others.stream()
+                .filter(node -> configured.findNode(node.id()).isPresent())
+                .toList();
+        if (!others.isEmpty() && named.isEmpty()) {
+            return List.of(new Finding(
+                    Severity.WARNING,
+                    CHECK,
+                    "the configuration that it was started with names no other member: with an empty disk it would not"
+                            + " find the cluster, and might begin an empty one",
+                    REMEDY));
+        }
+        if (hasFar(others, region) && !hasFar(named, region)) {
+            return List.of(new Finding(
+                    Severity.NOTE,
+                    CHECK,
+                    "the configuration that it was started with names no member of another region: if all disks of "
+                            + region + " were lost, it would begin empty without asking those for their copies",
+                    REMEDY));
+        }
+        return List.of();
+    }
+
+    private static boolean hasFar(List<NodeAddress> nodes, RegionId own) {
+        return nodes.stream().anyMatch(node -> !node.region().equals(own));
+    }
+}
