@@ -70,15 +70,15 @@ final class AppliedElsewhere implements Waits.Wait {
     }
 
     private boolean isHere() {
-        Replica own = route.replica();
-        return hasSameLog() && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
+        Replica own = route.own();
+        return own != null
+                && hasSameLog(own)
+                && (place == Place.DISK ? own.isOnDisk(floor) : floor <= own.appliedIndex());
     }
 
-    /** Whether this node has a replica in which the floor means the same entry. */
-    private boolean hasSameLog() {
-        return !route.isRemote()
-                && route.replica().isOf(incarnation)
-                && route.replica().epoch() == epoch;
+    /** Whether the floor means the same entry in this node's replica. */
+    private boolean hasSameLog(Replica own) {
+        return own.isOf(incarnation) && own.epoch() == epoch;
     }
 
     /** Of the replies for two groups of a database, the one that holds for both. */
@@ -120,7 +120,7 @@ final class AppliedElsewhere implements Waits.Wait {
     }
 
     private void lookHere(NodeAddress self, long wanted) {
-        if (isOver || route.isRemote() || !route.replica().isOf(incarnation)) {
+        if (isOver || route.isRemote() || !route.view().isOf(incarnation)) {
             return;
         }
         if (isHere()) {

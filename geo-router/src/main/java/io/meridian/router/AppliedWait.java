@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +48,14 @@ final class AppliedWait implements Waits.Wait {
             }
             return;
         }
-        Replica replica = route.replica();
-        forget = replica.whenApplied(
+        GroupView view = route.view();
+        forget = view.whenApplied(
                 index,
                 timeoutMillis,
                 isApplied -> lane.run(() -> {
                     if (isApplied && !route.isFromBeforeFailOver()) {
                         end(applied);
-                    } else if (!isOver && (isApplied || !replica.equals(route.replica()))) {
+                    } else if (!isOver && (isApplied || !view.equals(route.view()))) {
                         begin();
                     }
                 }));

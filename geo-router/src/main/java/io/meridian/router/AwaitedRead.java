@@ -187,11 +187,18 @@ final class AwaitedRead {
     }
 
     private void readHere() {
-        localRead().here(wanted.level(), lane::run, new Here());
+        Here here = new Here();
+        Replica own = route.own();
+        if (own == null) {
+            // The replica has gone from this node since it was looked at.
+            here.unsettled();
+        } else {
+            localRead(own).here(wanted.level(), lane::run, here);
+        }
     }
 
-    private LocalRead localRead() {
-        return router.localRead(route, wanted.databaseId(), wanted.number(), wanted.query());
+    private LocalRead localRead(Replica own) {
+        return router.localRead(own, wanted.databaseId(), wanted.number(), wanted.query());
     }
 
     /**
@@ -302,8 +309,13 @@ final class AwaitedRead {
             if (route.isFromBeforeFailOver()) {
                 // This replica still leads the voters from before the fail-over, so it must not answer.
                 here.failed("the replica here is from before a fail-over");
+                return;
+            }
+            Replica own = route.own();
+            if (own == null) {
+                here.failed(route.noReplica());
             } else {
-                localRead().newest(lane::run, lane::run, here);
+                localRead(own).newest(lane::run, lane::run, here);
             }
             return;
         }

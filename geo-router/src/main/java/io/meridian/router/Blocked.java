@@ -7,7 +7,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -155,8 +155,8 @@ abstract class Blocked implements Waits.Wait {
     }
 
     private boolean isLeaderless() {
-        Replica replica = session.home().replica();
-        return (replica.isServing() || replica.isLive()) && replica.leaderSilenceMillis() > LEADERLESS_MILLIS;
+        GroupView view = session.home().view();
+        return view.isInformed() && view.leaderSilenceMillis() > LEADERLESS_MILLIS;
     }
 
     /** Tries once, and waits for nothing: the client will send nothing more, and may be gone. */

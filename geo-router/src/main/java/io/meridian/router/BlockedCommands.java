@@ -115,7 +115,7 @@ final class BlockedCommands {
         }
         GroupRoute home = session.home();
         // A replica that applies nothing more has old data for ever: others know what the client waits for.
-        Consistency level = home.replica().isLive() ? session.promises().level() : Consistency.LINEARIZABLE;
+        Consistency level = home.view().isLive() ? session.promises().level() : Consistency.LINEARIZABLE;
         return reads.take(command, line, home, level, sink);
     }
 

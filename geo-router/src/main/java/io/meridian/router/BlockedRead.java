@@ -7,7 +7,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,13 +56,13 @@ final class BlockedRead extends Blocked {
     void await() {
         if (watches.isEmpty()) {
             // Keys are watched before the first look: so no change falls between the two.
-            Replica replica = session.home().replica();
+            GroupView view = session.home().view();
             for (Bytes key : blocking.keys()) {
-                watches.add(replica.whenChanged(
+                watches.add(view.whenChanged(
                         session.databaseId(), session.client().selected(), key, () -> lane.run(this::changed)));
             }
         }
-        if (isUnheard || (hasRead && !session.home().replica().isLive())) {
+        if (isUnheard || (hasRead && !session.home().view().isLive())) {
             pause = lane.schedulable(this::pauseEnded, AWAY_MILLIS);
         } else if (hasChanged) {
             attemptNow();

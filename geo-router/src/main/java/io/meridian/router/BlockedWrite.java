@@ -5,6 +5,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.Replica;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,11 +84,7 @@ final class BlockedWrite extends Blocked {
         int database = session.databaseId();
         int number = session.client().selected();
         turn = node.equals(router.self())
-                ? router.turns()
-                        .ask(
-                                route.replica(),
-                                new Turns.Request(database, number, blocking, sinceNanos, isFirst),
-                                landing)
+                ? askHere(new Turns.Request(database, number, blocking, sinceNanos, isFirst), landing)
                 : router.peers()
                         .turn(
                                 node,
@@ -102,10 +99,19 @@ final class BlockedWrite extends Blocked {
         landing.isAsked = true;
     }
 
+    private Runnable askHere(Turns.Request request, Landing landing) {
+        Replica own = route.own();
+        if (own == null) {
+            landing.failed(route.noReplica());
+            return () -> {};
+        }
+        return router.turns().ask(own, request, landing);
+    }
+
     /** Whether the last question has been open for so long, and its leader was heard of since: a dead one is silent. */
     private boolean hasStoodFor(long nanos) {
         long open = router.nanos() - askedNanos;
-        return open >= nanos && route.replica().leaderSilenceMillis() < open / 1_000_000;
+        return open >= nanos && route.view().leaderSilenceMillis() < open / 1_000_000;
     }
 
     private final class Landing extends LeaderCall.Attempt implements Turns.Completion {

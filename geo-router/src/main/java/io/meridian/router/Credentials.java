@@ -14,7 +14,7 @@ import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.router.topology.AccessToken;
 import io.meridian.router.topology.Catalog;
 import io.meridian.router.topology.Consistency;
@@ -73,9 +73,9 @@ public final class Credentials {
      *
      * @param hasMoved whether the replica's group has not had them from the beginning
      */
-    void follow(int database, Replica replica, boolean hasMoved) {
+    void follow(int database, GroupView from, boolean hasMoved) {
         DatabaseUsers users = Objects.requireNonNull(databases.get(database));
-        users.follow(replica, hasMoved, replica.whenChanged(database, AclUsers.NUMBER, Bytes.EMPTY, () -> {
+        users.follow(from, hasMoved, from.whenChanged(database, AclUsers.NUMBER, Bytes.EMPTY, () -> {
             users.changed();
             changed(users);
         }));

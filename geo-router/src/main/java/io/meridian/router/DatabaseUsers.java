@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Residence;
 import io.meridian.proto.DatabaseView;
@@ -46,7 +47,7 @@ final class DatabaseUsers {
     private final Database database;
     private final NavigableMap<Bytes, AclUser> configured = new TreeMap<>();
     private final Bytes encoded;
-    private volatile @Nullable Replica replica;
+    private volatile @Nullable GroupView followed;
     private volatile boolean hasMoved;
     private Runnable forgetReplica = () -> {};
     // How often the users have changed, and the count when they were read last.
@@ -121,19 +122,19 @@ final class DatabaseUsers {
      *
      * @param forget ends that, once another replica is followed
      */
-    synchronized void follow(Replica from, boolean moved, Runnable forget) {
-        if (replica == null) {
+    synchronized void follow(GroupView from, boolean moved, Runnable forget) {
+        if (followed == null) {
             now = new Now(false, configured);
         }
         forgetReplica.run();
         forgetReplica = forget;
         hasMoved = moved;
-        replica = from;
+        followed = from;
         changed();
     }
 
     /** Whether a replica has the users: not before it has applied their move to its group. */
-    private boolean hasThem(Replica from) {
+    private boolean hasThem(GroupView from) {
         Residence residence = from.residences().get(database.id());
         return residence == null ? !hasMoved : residence.next().main().equals(from.group());
     }
@@ -163,18 +164,17 @@ final class DatabaseUsers {
 
     /** Whether the leader has to be asked: this node's replica cannot tell who they are now. */
     boolean areUntold() {
-        Replica from = replica;
+        GroupView from = followed;
         refresh();
         return from != null && (isBehind(from) || read != changes.get());
     }
 
     /** Whether the replica cannot tell who the users are now: one that lacks disk space still serves, for hours. */
-    private boolean isBehind(Replica from) {
-        boolean canTell = from instanceof RemoteReplica remote
-                ? remote.viewOf(database.id()).isPresent()
-                : from.isServing();
+    private boolean isBehind(GroupView from) {
+        boolean canTell =
+                from instanceof Replica own ? own.isServing() : provided(from).isPresent();
         // A provider's view is up to a second old by itself.
-        long newMillis = from instanceof RemoteReplica ? 2 * NEW_MILLIS : NEW_MILLIS;
+        long newMillis = isProvided(from) ? 2 * NEW_MILLIS : NEW_MILLIS;
         return !canTell || !hasThem(from) || from.stalenessMillis() > (isToldByLeader ? newMillis : OLD_MILLIS);
     }
 
@@ -184,7 +184,7 @@ final class DatabaseUsers {
      * @return whether it has just done so: the two may differ
      */
     synchronized boolean takeBack() {
-        Replica from = replica;
+        GroupView from = followed;
         if (!isToldByLeader || from == null || isBehind(from)) {
             return false;
         }
@@ -199,7 +199,7 @@ final class DatabaseUsers {
      * @return whether they are news
      */
     synchronized boolean told(Bytes byLeader) {
-        Replica from = replica;
+        GroupView from = followed;
         boolean isLate = from != null && !isBehind(from);
         if (isLate || (isToldByLeader && now.isKnown() && byLeader.equals(told))) {
             return false;
@@ -211,35 +211,40 @@ final class DatabaseUsers {
     }
 
     private void refresh() {
-        Replica from = replica;
+        GroupView from = followed;
         if (read != changes.get() && from != null) {
             refresh(from);
         }
     }
 
     /** Reads the users anew, one thread at a time: others wait meanwhile, and do not take the old ones for new. */
-    private synchronized void refresh(Replica from) {
+    private synchronized void refresh(GroupView from) {
         long count = changes.get();
         if (read == count || (isToldByLeader && isBehind(from))) {
             return;
         }
         if (hasThem(from) && takeFrom(from)) {
             read = count;
-        } else if (now.isKnown() && !isToldByLeader && !isAwaited(from)) {
-            // Something has changed, and this replica will not tell what.
+        } else if (now.isKnown() && !isToldByLeader && !isProvided(from)) {
+            // Something has changed, and this replica will not tell what. A provider has yet to tell: the users stay as
+            // they were meanwhile, and the leader is asked.
             now = new Now(false, now.all());
         }
     }
 
-    /** Whether a provider has yet to tell. The users stay as they were meanwhile, and the leader is asked. */
-    private static boolean isAwaited(Replica from) {
-        return from instanceof RemoteReplica;
+    private static boolean isProvided(GroupView from) {
+        return !(from instanceof Replica);
+    }
+
+    /** What a provider has last told of the database. */
+    private Optional<DatabaseView> provided(GroupView from) {
+        return from instanceof RemoteReplica remote ? remote.viewOf(database.id()) : Optional.empty();
     }
 
     /** Takes over the users that a replica shows; false where it shows none. */
-    private boolean takeFrom(Replica from) {
-        if (from instanceof RemoteReplica remote) {
-            Optional<DatabaseView> view = remote.viewOf(database.id());
+    private boolean takeFrom(GroupView from) {
+        if (!(from instanceof Replica own)) {
+            Optional<DatabaseView> view = provided(from);
             view.ifPresent(told -> now = decoded(NewsWire.bytes(told.getUsers())));
             return view.isPresent();
         }
@@ -247,7 +252,7 @@ final class DatabaseUsers {
             now = new Now(true, keys.users().all(configured));
             return Reply.OK;
         };
-        return from.read(database.id(), 0, users.answering()).equals(Reply.OK);
+        return own.read(database.id(), 0, users.answering()).equals(Reply.OK);
     }
 
     private Now decoded(Bytes changed) {

@@ -73,7 +73,7 @@ public final class Errands {
             return false;
         }
         CountDownLatch told = new CountDownLatch(1);
-        Runnable forget = route.replica().whenApplied(index, router.requestTimeoutMillis(), _ -> told.countDown());
+        Runnable forget = route.view().whenApplied(index, router.requestTimeoutMillis(), _ -> told.countDown());
         try {
             var _ = told.await(router.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
         } finally {

@@ -60,7 +60,7 @@ final class Floors {
      * another incarnation.
      */
     long ofAll(GroupRoute route) {
-        return route.replica().floorOf(incarnation(route), index(route));
+        return route.view().floorOf(incarnation(route), index(route));
     }
 
     /** The highest index that the session has seen, whatever its incarnation. */
@@ -174,7 +174,7 @@ final class Floors {
 
     private boolean isOfThisHistory(GroupRoute route, long incarnation) {
         // A replica that knows no incarnation yet cannot tell: then the one counts that the leader has answered with.
-        long own = route.replica().incarnation();
+        long own = route.view().incarnation();
         long known = own == 0 ? incarnation(route) : own;
         return known == incarnation || known == 0 || incarnation == 0;
     }

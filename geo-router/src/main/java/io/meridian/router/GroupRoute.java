@@ -4,12 +4,15 @@ package io.meridian.router;
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group as this node reaches it: by its own replica or a {@link RemoteReplica}, and by the node that leads. Safe for
@@ -17,7 +20,7 @@ import java.util.Optional;
  */
 final class GroupRoute {
     private final int ordinal;
-    private volatile Replica replica;
+    private volatile GroupView view;
     // Another number for each replica that this node has had, and never 0.
     private volatile int tenure = 1;
     private final String self;
@@ -37,10 +40,10 @@ final class GroupRoute {
     private volatile long appliedEarlier;
 
     /** @param self this node's name */
-    GroupRoute(int ordinal, Group group, Replica replica, String self) {
+    GroupRoute(int ordinal, Group group, GroupView view, String self) {
         this.ordinal = ordinal;
         this.group = group;
-        this.replica = replica;
+        this.view = view;
         this.self = self;
         this.others = othersOf(group);
     }
@@ -75,17 +78,22 @@ final class GroupRoute {
     /** Whether this node's replica is from before a fail-over: its indexes may then be those of lost entries. */
     boolean isFromBeforeFailOver() {
         // A provider's epoch is checked where it is asked.
-        return replica.epoch() < epoch() && !isRemote();
+        return view instanceof Replica own && own.epoch() < epoch();
     }
 
     /** Whether this node has applied an index of the history that counts; 0 stands for none. */
     boolean hasApplied(long index) {
-        return index == 0 || (!isFromBeforeFailOver() && index <= replica.appliedIndex());
+        return index == 0 || (!isFromBeforeFailOver() && index <= view.appliedIndex());
+    }
+
+    /** Whether this node has a replica that serves, with whichever history. */
+    boolean isServing() {
+        return view instanceof Replica own && own.isServing();
     }
 
     /** Whether this node's replica serves, with the history that counts. */
     boolean servesHere() {
-        return replica.isServing() && !isFromBeforeFailOver();
+        return isServing() && !isFromBeforeFailOver();
     }
 
     int ordinal() {
@@ -93,26 +101,51 @@ final class GroupRoute {
     }
 
     String name() {
-        return replica.group();
+        return view.group();
     }
 
     String homeRegion() {
         return group.home().name();
     }
 
-    Replica replica() {
-        return replica;
+    /** What this node knows of the group, by its own replica or by a provider. */
+    GroupView view() {
+        return view;
     }
 
-    /** Goes by another replica from now on; by one thread at a time. */
+    /** Goes by another replica, or by a provider, from now on; by one thread at a time. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
-    void replica(Replica next) {
+    void view(GroupView next) {
         // First: what the last one has shown a session must never count for the next.
-        if (!(next instanceof RemoteReplica)) {
+        if (next instanceof Replica) {
             tenure++;
         }
         missed = 0;
-        replica = next;
+        view = next;
+    }
+
+    /**
+     * This node's replica; null where the route {@link #isRemote}. It may become so at any moment: also just after it
+     * was found to serve, or to lead.
+     */
+    @Nullable
+    Replica own() {
+        return view instanceof Replica own ? own : null;
+    }
+
+    /** Hands a bundle to this node's replica; without one it is not applied, as with one that does not lead. */
+    void submit(Bundle bundle, Bundle.Completion completion) {
+        Replica own = own();
+        if (own == null) {
+            completion.failed(Bundle.Outcome.NOT_APPLIED, noReplica());
+        } else {
+            own.submit(bundle, completion);
+        }
+    }
+
+    /** The reason why something fails that needs this node's {@link #own} replica. */
+    String noReplica() {
+        return "this node has no replica of group " + name();
     }
 
     /** Tells the replicas apart that this node has had of the group, one after the other; never 0. */
@@ -122,11 +155,11 @@ final class GroupRoute {
 
     /** Whether this node has no replica of the group, or none that has caught up since it was given one. */
     boolean isRemote() {
-        return replica instanceof RemoteReplica;
+        return view instanceof RemoteReplica;
     }
 
     Optional<RemoteReplica> remote() {
-        return replica instanceof RemoteReplica remote ? Optional.of(remote) : Optional.empty();
+        return view instanceof RemoteReplica remote ? Optional.of(remote) : Optional.empty();
     }
 
     /** Whether this is the route of a group, and not of an earlier one of that name. */
@@ -146,8 +179,8 @@ final class GroupRoute {
     /** Looks how far the replica is; about once a second. */
     synchronized void noteApplied() {
         appliedEarlier = lastApplied;
-        if (replica.isLive()) {
-            lastApplied = replica.appliedIndex();
+        if (view.isLive()) {
+            lastApplied = view.appliedIndex();
         }
     }
 
@@ -169,15 +202,17 @@ final class GroupRoute {
     /** Refuses a line, which has been parsed, that needs more than the group's level. */
     void requireLevel(Args args) {
         int needed = args.groupLevel();
-        int level = replica.groupLevel();
+        int level = view.groupLevel();
         if (needed > level) {
-            throw new CommandException(RouterErrors.belowLevel(name(), level, needed, replica.awaited(needed)));
+            // A provider does not tell which nodes keep the group below the level.
+            List<String> awaited = view instanceof Replica own ? own.awaited(needed) : List.of();
+            throw new CommandException(RouterErrors.belowLevel(name(), level, needed, awaited));
         }
     }
 
     /** Refuses a client that wants to be told of what is applied here, when nothing will be. */
     void checkApplies() {
-        replica.stoppage().ifPresent(failure -> {
+        view.stoppage().ifPresent(failure -> {
             throw new CommandException(failure);
         });
     }
@@ -188,7 +223,7 @@ final class GroupRoute {
 
     /** The node to hand writes to, this one included; empty while none is known. */
     Optional<String> leader() {
-        Optional<String> known = replica.leader();
+        Optional<String> known = view.leader();
         String other = hint;
         if (other.isEmpty() || (known.isPresent() && !known.get().equals(denies))) {
             return known;
@@ -212,7 +247,7 @@ final class GroupRoute {
      * @return whether another node is known to lead, so that nobody needs to wait
      */
     synchronized boolean failed(String asked, String named) {
-        boolean isLeaderless = replica.leader().isEmpty();
+        boolean isLeaderless = view.leader().isEmpty();
         // A node that has not heard of a new epoch yet may name a leader of the old one, which would lose the writes.
         boolean isDoubtful = !group.lineage().getEpoch().getSource().isEmpty() && !others.contains(named);
         if (!named.isEmpty() && !named.equals(asked) && !isDoubtful) {
@@ -241,14 +276,18 @@ final class GroupRoute {
         if (epoch != epoch()) {
             return true;
         }
-        Replica own = replica;
-        long applied = own.appliedIndex();
-        long floor = own.floorOf(incarnation, index);
-        if (own instanceof RemoteReplica remote) {
+        GroupView now = view;
+        long applied = now.appliedIndex();
+        long floor = now.floorOf(incarnation, index);
+        if (now instanceof RemoteReplica remote) {
             // Reads wait for it instead, where they run.
             remote.acknowledged(floor);
         }
-        if (floor <= applied || patienceMillis == 0 || !own.isServing() || applied < missed) {
+        if (floor <= applied
+                || patienceMillis == 0
+                || !(now instanceof Replica own)
+                || !own.isServing()
+                || applied < missed) {
             return true;
         }
         var _ = own.whenApplied(floor, patienceMillis, isShown -> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.topology.Database;
 import io.meridian.router.topology.Topology;
@@ -85,12 +86,13 @@ public final class Layouts {
     /** Takes over what this node's replicas show, and ends holds that have lasted long enough; about once a second. */
     synchronized void tend() {
         for (GroupRoute route : router.routes()) {
+            Replica own = route.own();
             // By the topology, not the route: that hears of a new epoch a moment later.
-            if (!route.isRemote() && route.replica().epoch() != Router.epochOf(route.id(), router.topology())) {
+            if (own != null && own.epoch() != Router.epochOf(route.id(), router.topology())) {
                 // It may show a move that the fail-over has lost.
                 continue;
             }
-            route.replica().residences().forEach((database, residence) -> {
+            route.view().residences().forEach((database, residence) -> {
                 OfDatabase one = databases.get(database);
                 if (one != null) {
                     learn(one, residence.layout());
@@ -153,10 +155,7 @@ public final class Layouts {
             }
             if (before.main() == route) {
                 router.credentials()
-                        .follow(
-                                one.database.id(),
-                                route.replica(),
-                                before.layout().generation() > 0);
+                        .follow(one.database.id(), route.view(), before.layout().generation() > 0);
                 router.credentials().readAnew(one.database.id());
                 router.sessions().usersChanged(one.database.id());
             }
@@ -194,10 +193,7 @@ public final class Layouts {
         // The users first: a client that goes on is let in by those of the new group.
         if (before == null || before.main() != next.main()) {
             router.credentials()
-                    .follow(
-                            one.database.id(),
-                            next.main().replica(),
-                            next.layout().generation() > 0);
+                    .follow(one.database.id(), next.main().view(), next.layout().generation() > 0);
         }
         one.now = next;
         if (before != null) {

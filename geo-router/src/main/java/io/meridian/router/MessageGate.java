@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.keyspace.Effects.Effect;
 import io.meridian.engine.keyspace.Effects.Message;
 import io.meridian.engine.keyspace.Layout;
@@ -29,7 +29,7 @@ final class MessageGate {
 
     private static final int BYTES_BESIDE = 128;
 
-    private final Function<String, Optional<Replica>> replicas;
+    private final Function<String, Optional<GroupView>> views;
     private final UnaryOperator<Layout.Fence> surviving;
     private final Consumer<List<Effect>> listeners;
     private final IntConsumer missed;
@@ -59,18 +59,18 @@ final class MessageGate {
     }
 
     /**
-     * @param replicas this node's, by group
+     * @param views what this node knows of each group, by its name
      * @param surviving gives what fail-overs have left of a fence
      * @param missed told of a database whose messages are dropped, because an old group takes longer than the
      *     patience, or they are too many
      */
     MessageGate(
-            Function<String, Optional<Replica>> replicas,
+            Function<String, Optional<GroupView>> views,
             UnaryOperator<Layout.Fence> surviving,
             Consumer<List<Effect>> listeners,
             IntConsumer missed,
             long patienceMillis) {
-        this.replicas = replicas;
+        this.views = views;
         this.surviving = surviving;
         this.listeners = listeners;
         this.missed = missed;
@@ -117,8 +117,8 @@ final class MessageGate {
         }
         // A replica shows an entry's index before it tells the effects, and the fence's entry may have messages too.
         long index = surviving.apply(fence).index();
-        boolean isLate = replicas.apply(group)
-                .filter(replica -> replica.floorOf(fence.incarnation(), index) >= replica.visibleIndex())
+        boolean isLate = views.apply(group)
+                .filter(view -> view.floorOf(fence.incarnation(), index) >= view.visibleIndex())
                 .isPresent();
         if (!isLate) {
             overtaken.remove(origin, fence);
@@ -178,7 +178,7 @@ final class MessageGate {
     }
 
     private void await(int database, Residence residence, Layout.Fence fence, List<Runnable> waits) {
-        Replica source = replicas.apply(fence.group()).orElse(null);
+        GroupView source = views.apply(fence.group()).orElse(null);
         if (source == null) {
             return;
         }

@@ -8,6 +8,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.UsageByDay;
@@ -149,8 +150,8 @@ final class Metering {
 
         /** Takes over what the group knows; false where this node cannot tell. */
         private boolean look(GroupRoute route) {
-            Replica replica = route.replica();
-            if (replica instanceof RemoteReplica remote) {
+            GroupView from = route.view();
+            if (from instanceof RemoteReplica remote) {
                 Optional<DatabaseView> view = remote.viewOf(database).filter(_ -> remote.isLive());
                 view.ifPresent(seen -> note(
                         new Seen(NewsWire.amounts(seen.getTold()), seen.getDay(), NewsWire.amounts(seen.getToday()))));
@@ -160,7 +161,8 @@ final class Metering {
                 note(Seen.in(keys, self, start));
                 return Reply.OK;
             };
-            return replica.read(database, 0, look.answering()).equals(Reply.OK);
+            return from instanceof Replica own
+                    && own.read(database, 0, look.answering()).equals(Reply.OK);
         }
 
         private void note(Seen seen) {

@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Effects.Effect;
 import io.meridian.engine.keyspace.Effects.Message;
@@ -49,22 +50,23 @@ public final class NewsSender {
     }
 
     /** Passes on the effects of an entry, from the thread that applies it. */
-    void take(Replica replica, List<Effect> effects) {
+    void take(GroupView from, List<Effect> effects) {
         for (Receiver receiver : receivers) {
-            if (replica.equals(receiver.replica)) {
-                receiver.tell(replica, effects);
+            Replica own = receiver.replica;
+            if (own != null && own.equals(from)) {
+                receiver.tell(own, effects);
             }
         }
     }
 
     /** Ends the streams of a replica, which has missed effects or is about to go. */
-    void missed(Replica replica) {
-        receivers.stream().filter(receiver -> replica.equals(receiver.replica)).forEach(Receiver::end);
+    void missed(GroupView from) {
+        receivers.stream().filter(receiver -> from.equals(receiver.replica)).forEach(Receiver::end);
     }
 
     /** Has the receivers of a replica get a view soon: its leader or users have changed. */
-    void changed(Replica replica) {
-        receivers.stream().filter(receiver -> replica.equals(receiver.replica)).forEach(Receiver::showSoon);
+    void changed(GroupView from) {
+        receivers.stream().filter(receiver -> from.equals(receiver.replica)).forEach(Receiver::showSoon);
     }
 
     private final class Receiver implements NewsStream<NewsRequest> {
@@ -93,11 +95,9 @@ public final class NewsSender {
 
         @Override
         public void send(NewsRequest request) {
-            Replica own = router.findRoute(request.getGroup())
-                    .filter(route -> !route.isRemote() && route.replica().epoch() >= request.getEpoch())
-                    .map(GroupRoute::replica)
-                    .orElse(null);
-            if (own == null || !follow(own, request)) {
+            Replica own =
+                    router.findRoute(request.getGroup()).map(GroupRoute::own).orElse(null);
+            if (own == null || own.epoch() < request.getEpoch() || !follow(own, request)) {
                 end();
                 return;
             }

@@ -94,7 +94,7 @@ final class Outbox {
 
     private void noteAwaited(Flight flight, int database, int number, Spec spec, Args args) {
         spec.forEachKey(args, at -> {
-            if (router.turns().isAwaited(route.replica(), new Name(database, number, args.bytesAt(at)))) {
+            if (router.turns().isAwaited(route.name(), new Name(database, number, args.bytesAt(at)))) {
                 flight.awaited.add(new Name(database, number, args.bytesAt(at).copy()));
             }
         });
@@ -257,9 +257,9 @@ final class Outbox {
         int ticket = ++flight.ticket;
         Landing landing = new Landing(flight, ticket, target);
         if (target.equals(router.self())) {
-            route.replica().submit(flight.bundle, landing);
+            route.submit(flight.bundle, landing);
             // Turns are given after the bundle is handed over: a client's try must not overtake it, and find nothing.
-            flight.awaited.forEach(name -> router.turns().expect(route.replica(), name));
+            flight.awaited.forEach(name -> router.turns().expect(route.name(), name));
         } else {
             router.peers().submit(target, route.name(), flight.bundle, flight.reads, landing);
         }

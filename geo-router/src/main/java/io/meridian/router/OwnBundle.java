@@ -24,7 +24,7 @@ abstract class OwnBundle extends LeaderQuestion implements Peers.ForwardCompleti
         if (node().isEmpty()) {
             failed(Bundle.Outcome.NOT_APPLIED, "it has no leader");
         } else if (node().equals(router.self())) {
-            route.replica().submit(bundle, this);
+            route.submit(bundle, this);
         } else {
             router.peers().submit(node(), route.name(), bundle, List.of(), this);
         }

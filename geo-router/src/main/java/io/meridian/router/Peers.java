@@ -3,6 +3,7 @@ package io.meridian.router;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.entry.Bundle;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.News;
 import io.meridian.proto.NewsRequest;
@@ -80,7 +81,7 @@ public interface Peers {
      * @param epoch the group's, as this node knows it: a replica of an earlier one refuses
      * @param linearizable whether a read index is needed in any case; else only where the floor is not applied
      * @param floor the index that must be applied before it runs without one
-     * @param incarnation the floor's, see {@link Replica#floorOf}
+     * @param incarnation the floor's, see {@link GroupView#floorOf}
      * @param args stays as it is
      */
     record ForwardedRead(

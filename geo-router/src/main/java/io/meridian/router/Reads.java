@@ -174,7 +174,10 @@ final class Reads {
         if (!canReadHere(from, Consistency.SESSION)) {
             return null;
         }
-        Replica replica = from.replica();
+        Replica replica = from.own();
+        if (replica == null) {
+            return null;
+        }
         int number = row.selected();
         Reply versions =
                 new Asking().askShortly(replica, login.databaseId(), number, Versions.of(watch), Consistency.SESSION);
@@ -213,7 +216,7 @@ final class Reads {
 
     /** Whether this node's replica shows all that the session has seen. */
     private boolean isAtFloor(GroupRoute from) {
-        return floor(from) <= from.replica().appliedIndex();
+        return floor(from) <= from.view().appliedIndex();
     }
 
     private void begin(AwaitedRead.Wanted wanted) {
@@ -367,7 +370,7 @@ final class Reads {
     /** Whether this node's replica may answer such a read once it is fresh enough for it. */
     boolean canWaitHere(GroupRoute from, Consistency at) {
         return !at.isLinearizable()
-                && (at.isEventual() ? from.replica().isServing() : from.servesHere())
+                && (at.isEventual() ? from.isServing() : from.servesHere())
                 && routing.homes().isKnownHere(from);
     }
 
@@ -391,7 +394,7 @@ final class Reads {
     /** Whether this node's replica is older than such a read allows, by more than so long. */
     static boolean isTooOld(GroupRoute from, Consistency at, long byMillis) {
         // Only this level asks how old the replica is before it reads.
-        return at.isBounded() && !at.allows(from.replica().stalenessMillis() - byMillis);
+        return at.isBounded() && !at.allows(from.view().stalenessMillis() - byMillis);
     }
 
     /**
@@ -405,11 +408,15 @@ final class Reads {
     }
 
     private @Nullable Reply here(GroupRoute from, Query query, Consistency level) {
+        Replica replica = from.own();
+        if (replica == null) {
+            // It has gone from this node since it was looked at.
+            return null;
+        }
         int number = row.selected();
         asking.cameWithLast(readTurn == lane.turn() && readGroup == from.ordinal());
         readTurn = lane.turn();
         readGroup = from.ordinal();
-        Replica replica = from.replica();
         Reply reply = asking.askShortly(replica, login.databaseId(), number, query, level);
         if (reply == null) {
             return null;
@@ -432,7 +439,10 @@ final class Reads {
         if (readTurn != lane.turn() || owed.getAsInt() > 0 || !login.isAuthenticated()) {
             return false;
         }
-        var _ = routing.current().replica().read(login.databaseId(), row.selected(), new Fetch(keys));
+        Replica own = routing.current().own();
+        if (own != null) {
+            var _ = own.read(login.databaseId(), row.selected(), new Fetch(keys));
+        }
         return true;
     }
 
@@ -467,6 +477,6 @@ final class Reads {
     long floor(GroupRoute from) {
         Replica.Shown watched = watched(from);
         long own = floors().of(from);
-        return watched == null ? own : Math.max(own, from.replica().floorOf(watched.incarnation(), watched.index()));
+        return watched == null ? own : Math.max(own, from.view().floorOf(watched.incarnation(), watched.index()));
     }
 }

@@ -6,10 +6,8 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
-import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.AppliedWaiters;
-import io.meridian.engine.entry.Bundle;
-import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.keyspace.Effects;
 import io.meridian.engine.keyspace.Effects.Change;
 import io.meridian.engine.keyspace.Effects.Effect;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -33,13 +30,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Stands for a group's replica on a node that has none, by the news of a provider: a node that has one (ADR 0063).
+ * What a node without a replica knows of a group, by the news of a provider: a node that has one (ADR 0063).
  *
- * <p>It never serves, so reads go to the provider or to the leader. It is live while it has a provider, and then tells
+ * <p>It has no keys, so reads go to the provider or to the leader. It is live while it has a provider, and then tells
  * of messages and changes as a replica does, for the databases in the {@link Wishes}. Safe for any thread; what a
  * replica tells on its applier's thread, this tells on one of the network's.
  */
-final class RemoteReplica implements Replica, ProviderLink.Reader {
+final class RemoteReplica implements GroupView, ProviderLink.Reader {
     /** A provider that is older than this is not waited for to show this node's writes. */
     private static final long KEEPING_UP_MILLIS = 1_000;
 
@@ -351,16 +348,6 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     }
 
     @Override
-    public boolean isLeader() {
-        return false;
-    }
-
-    @Override
-    public boolean isServing() {
-        return false;
-    }
-
-    @Override
     public boolean isLive() {
         return !sight.provider().isEmpty();
     }
@@ -396,11 +383,6 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     }
 
     @Override
-    public List<String> awaited(int level) {
-        return List.of();
-    }
-
-    @Override
     public Map<Integer, Residence> residences() {
         return sight.residences();
     }
@@ -409,11 +391,6 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
     @Override
     public long appliedIndex() {
         return sight.index();
-    }
-
-    @Override
-    public boolean isOnDisk(long index) {
-        return false;
     }
 
     /** The index of the last news: while effects are told, that of their entry. */
@@ -438,25 +415,6 @@ final class RemoteReplica implements Replica, ProviderLink.Reader {
         return seen.provider().isEmpty() || millis == Long.MAX_VALUE
                 ? Long.MAX_VALUE
                 : millis + TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - seen.heardNanos());
-    }
-
-    @Override
-    public Reply read(int database, int number, Query query) {
-        return FailureKind.LOADING.failure(none());
-    }
-
-    @Override
-    public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
-        completion.failed(none());
-    }
-
-    @Override
-    public void submit(Bundle bundle, Bundle.Completion completion) {
-        completion.failed(Bundle.Outcome.NOT_APPLIED, none());
-    }
-
-    private String none() {
-        return "this node has no replica of group " + group;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.meridian.router;
 
 import io.meridian.engine.command.GroupLevels;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.NewsRequest;
 import io.meridian.router.topology.Database;
@@ -101,10 +102,10 @@ final class RemoteReplicas {
 
     /** Whether a group's changes that this node's clients have asked for are told from now on. */
     boolean tells(GroupRoute route, int database) {
-        Replica replica = route.replica();
-        return replica instanceof RemoteReplica remote
+        GroupView view = route.view();
+        return view instanceof RemoteReplica remote
                 ? remote.hasHeard(wishes.add(database, false, true))
-                : replica.isLive();
+                : view.isLive();
     }
 
     /**

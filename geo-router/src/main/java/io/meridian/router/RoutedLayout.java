@@ -81,6 +81,6 @@ final class RoutedLayout {
     }
 
     private boolean hasResidence(GroupRoute route) {
-        return route.replica().residences().containsKey(database);
+        return route.view().residences().containsKey(database);
     }
 }

@@ -8,6 +8,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.engine.value.StringValue;
@@ -164,7 +165,7 @@ public final class Router {
 
     private void usersChanged(int database) {
         sessions.usersChanged(database);
-        routes().forEach(route -> newsSender.changed(route.replica()));
+        routes().forEach(route -> newsSender.changed(route.view()));
     }
 
     /** See {@link Routes#follow}. */
@@ -197,9 +198,9 @@ public final class Router {
                 .findFirst();
     }
 
-    /** This node's replica of each group, or what stands for it; one of the latter is live, but never serves. */
-    public List<Replica> replicas() {
-        return routes().stream().map(GroupRoute::replica).toList();
+    /** What this node knows of each group: by its own {@link Replica}, or by a provider. */
+    public List<GroupView> views() {
+        return routes().stream().map(GroupRoute::view).toList();
     }
 
     /** Whether clients are served by this node's own replica of a group, not through a provider. */
@@ -209,7 +210,7 @@ public final class Router {
 
     /** The node that leads a group, as this node's replica or its provider knows. */
     public Optional<String> leaderOf(String group) {
-        return findRoute(group).flatMap(route -> route.replica().leader());
+        return findRoute(group).flatMap(route -> route.view().leader());
     }
 
     public NewsSender newsSender() {
@@ -394,8 +395,8 @@ public final class Router {
     }
 
     /** A query of one of this node's clients, for its own replica. */
-    LocalRead localRead(GroupRoute from, int database, int number, Query query) {
-        return new LocalRead(longReads, from.replica(), database, number, query);
+    LocalRead localRead(Replica own, int database, int number, Query query) {
+        return new LocalRead(longReads, own, database, number, query);
     }
 
     /** The clients of this node that are shown others' commands (MONITOR). */

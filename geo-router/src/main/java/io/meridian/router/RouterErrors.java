@@ -43,8 +43,7 @@ final class RouterErrors {
     }
 
     private static Reply.Failure noLeader(GroupRoute route, String did, String given) {
-        String reason =
-                route.replica().hindrance().map(own -> "this node " + own).orElse(given);
+        String reason = route.view().hindrance().map(own -> "this node " + own).orElse(given);
         return FailureKind.CLUSTERDOWN.failure(
                 "no leader of group " + route.name() + did + (reason.isEmpty() ? "" : " (" + reason + ")"));
     }

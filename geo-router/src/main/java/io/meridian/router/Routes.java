@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.topology.Group;
 import io.meridian.router.topology.NodeId;
@@ -40,7 +41,7 @@ final class Routes {
         this.replicas = replicas;
         this.lanes = lanes;
         this.gate = new MessageGate(
-                name -> find(name).map(GroupRoute::replica),
+                name -> find(name).map(GroupRoute::view),
                 fence -> router.topology().surviving(fence),
                 effects -> lanes.forEach(lane -> lane.listeners().take(effects)),
                 database -> lanes.forEach(lane -> lane.listeners().missedMessages(database)),
@@ -78,8 +79,9 @@ final class Routes {
             if (!group.isOn(self)) {
                 GroupRoute route =
                         known.orElseGet(() -> newRoute(group, router.remotes().make(group.id())));
-                if (!route.isRemote()) {
-                    replace(route, router.remotes().make(group.id(), route.replica()));
+                Replica before = route.own();
+                if (before != null) {
+                    replace(route, router.remotes().make(group.id(), before));
                 }
                 next.add(route);
             } else if (known.filter(GroupRoute::isRemote).isPresent()) {
@@ -88,10 +90,10 @@ final class Routes {
                 }
                 next.add(known.get());
             } else if (own != null) {
-                next.add(known.filter(route -> route.replica().equals(own)).orElseGet(() -> newRoute(group, own)));
+                next.add(known.filter(route -> route.view().equals(own)).orElseGet(() -> newRoute(group, own)));
             }
         }
-        all.stream().filter(route -> !next.contains(route)).forEach(route -> leave(route.replica()));
+        all.stream().filter(route -> !next.contains(route)).forEach(route -> leave(route.view()));
         next.forEach(route -> byName.put(route.name(), route));
         byName.values().retainAll(next);
         all = List.copyOf(next);
@@ -103,41 +105,41 @@ final class Routes {
         String name = group.id().toString();
         Replica own = replicas.get(name);
         boolean isEarlier = find(name)
-                .filter(route -> !route.isOf(group) && route.replica().equals(own))
+                .filter(route -> !route.isOf(group) && route.view().equals(own))
                 .isPresent();
         return isEarlier ? null : own;
     }
 
-    private GroupRoute newRoute(Group group, Replica replica) {
-        GroupRoute route = new GroupRoute(ordinals++, group, replica, self.name());
-        listen(route, replica);
+    private GroupRoute newRoute(Group group, GroupView view) {
+        GroupRoute route = new GroupRoute(ordinals++, group, view, self.name());
+        listen(route, view);
         return route;
     }
 
-    private void listen(GroupRoute route, Replica replica) {
-        replica.onEffects(
+    private void listen(GroupRoute route, GroupView view) {
+        view.onEffects(
                 effects -> {
-                    if (replica.equals(route.replica())) {
-                        gate.take(route.name(), effects, replica.residences());
-                        router.newsSender().take(replica, effects);
+                    if (view.equals(route.view())) {
+                        gate.take(route.name(), effects, view.residences());
+                        router.newsSender().take(view, effects);
                     }
                 },
                 () -> {
-                    if (replica.equals(route.replica())) {
+                    if (view.equals(route.view())) {
                         missed(route);
                     }
-                    router.newsSender().missed(replica);
+                    router.newsSender().missed(view);
                 },
                 router.interests());
-        replica.onLeaderChange(() -> {
+        view.onLeaderChange(() -> {
             route.leaderChanged();
-            replica.leader().ifPresent(router.peers()::leads);
-            router.newsSender().changed(replica);
+            view.leader().ifPresent(router.peers()::leads);
+            router.newsSender().changed(view);
             for (Lane lane : lanes) {
                 lane.run(() -> lane.leaderChanged(route));
             }
         });
-        if (replica instanceof RemoteReplica remote) {
+        if (view instanceof RemoteReplica remote) {
             remote.tend();
         }
     }
@@ -147,18 +149,18 @@ final class Routes {
     }
 
     /** Has a route go by another replica: its sessions keep their floors, and those that listen are told of a gap. */
-    private void replace(GroupRoute route, Replica next) {
-        Replica before = route.replica();
-        route.replica(next);
+    private void replace(GroupRoute route, GroupView next) {
+        GroupView before = route.view();
+        route.view(next);
         listen(route, next);
         leave(before);
         missed(route);
         router.layouts().replicaChanged(route);
     }
 
-    private void leave(Replica replica) {
-        router.newsSender().missed(replica);
-        if (replica instanceof RemoteReplica remote) {
+    private void leave(GroupView view) {
+        router.newsSender().missed(view);
+        if (view instanceof RemoteReplica remote) {
             remote.close();
         }
     }
@@ -167,12 +169,12 @@ final class Routes {
     private static boolean hasCaughtUp(Replica own, GroupRoute route) {
         return own.isLive()
                 && own.stalenessMillis() <= CAUGHT_UP_MILLIS
-                && own.appliedIndex() >= route.replica().appliedIndex();
+                && own.appliedIndex() >= route.view().appliedIndex();
     }
 
     /** Ends the streams of news in both directions, and changes no route any more. */
     synchronized void close() {
         isClosed = true;
-        all.forEach(route -> leave(route.replica()));
+        all.forEach(route -> leave(route.view()));
     }
 }

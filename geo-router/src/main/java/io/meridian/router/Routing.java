@@ -12,6 +12,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.command.Spread;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.Layout;
 import java.util.List;
@@ -168,7 +169,12 @@ final class Routing {
             at.accept(view);
             return Reply.OK;
         };
-        newest().routes().reversed().forEach(route -> route.replica().read(session.databaseId(), 0, query.answering()));
+        for (GroupRoute route : newest().routes().reversed()) {
+            Replica own = route.own();
+            if (own != null) {
+                var _ = own.read(session.databaseId(), 0, query.answering());
+            }
+        }
     }
 
     /** The fences of a layout, as far as fail-overs have kept them. */
@@ -185,7 +191,7 @@ final class Routing {
         // With these in its token, a node that has not heard of the move yet cannot show the session what was before.
         for (Layout.Fence fence : fencesOf(now.layout())) {
             router.findRoute(fence.group())
-                    .filter(route -> route.replica().isOf(fence.incarnation()))
+                    .filter(route -> route.view().isOf(fence.incarnation()))
                     .ifPresent(route -> session.promises().floors().raise(route, fence.incarnation(), fence.index()));
         }
     }

@@ -79,7 +79,7 @@ final class Subscriptions implements Session.Subscribing {
         return layout.has(route.name())
                 || session.routing().fencesOf(layout).stream()
                         .anyMatch(fence -> fence.group().equals(route.name())
-                                && route.replica().floorOf(fence.incarnation(), fence.index()) > appliedBefore);
+                                && route.view().floorOf(fence.incarnation(), fence.index()) > appliedBefore);
     }
 
     /** Whether these permissions allow all that the session has subscribed to. */

@@ -300,7 +300,7 @@ final class TrackedKeys implements Session.Tracking {
     void missed() {
         if (options.mode() == Mode.BROADCAST
                 && session.routing().newest().routes().stream()
-                        .anyMatch(route -> route.replica().stoppage().isPresent())) {
+                        .anyMatch(route -> route.view().stoppage().isPresent())) {
             // Other nodes answer what the client reads from now on. It learns so by the end of its connection, as
             // subscribers do.
             connection.kill();

@@ -118,8 +118,8 @@ public final class Turns {
     }
 
     /** Whether somebody waits here for a key of this group. */
-    boolean isAwaited(Replica replica, Name name) {
-        Group group = groups.get(replica.group());
+    boolean isAwaited(String groupName, Name name) {
+        Group group = groups.get(groupName);
         return group != null && group.names.contains(name);
     }
 
@@ -128,8 +128,8 @@ public final class Turns {
      * command follows in the next entry, and both take hardly longer than one. A client that finds nothing keeps its
      * place.
      */
-    void expect(Replica replica, Name name) {
-        Group group = groups.get(replica.group());
+    void expect(String groupName, Name name) {
+        Group group = groups.get(groupName);
         if (group != null) {
             group.expect(name);
         }

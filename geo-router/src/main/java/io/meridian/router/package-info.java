@@ -2,9 +2,9 @@
 /**
  * Decides where a request runs: placement, consistency levels, sessions, forwarding to the home leader.
  *
- * <p>Sees groups only through the port {@link io.meridian.engine.entry.Replica} and other nodes through {@link
- * io.meridian.router.Peers}; imports the engine, never the store. Start reading at
- * {@link io.meridian.router.RouterSession}.
+ * <p>Sees groups only through the ports {@link io.meridian.engine.entry.GroupView} and {@link
+ * io.meridian.engine.entry.Replica}, and other nodes through {@link io.meridian.router.Peers}; imports the engine,
+ * never the store. Start reading at {@link io.meridian.router.RouterSession}.
  *
  * <p>A class belongs to one session, to one lane or to the node. Those of a session or a lane are used on the lane's
  * thread, those of the node on any; a method that differs says so. The main ones, by what they are about:

@@ -47,6 +47,7 @@ final class ProvidedTest {
     private final Map<String, Router> providers = new HashMap<>();
     private final Set<String> silent = new HashSet<>();
     private final List<Asked> reads = new ArrayList<>();
+    private final List<String> leaders = new ArrayList<>();
     private final Map<String, Replica> own = new HashMap<>();
     private final Router router;
 
@@ -86,6 +87,16 @@ final class ProvidedTest {
     }
 
     private final class Network extends NoPeers {
+        @Override
+        public void leads(String node) {
+            leaders.add(node);
+        }
+
+        @Override
+        public Runnable turn(String node, ForwardedTurn turn, Turns.Completion completion) {
+            return () -> {};
+        }
+
         @Override
         public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
             reads.add(new Asked(node, read, completion));
@@ -400,12 +411,12 @@ final class ProvidedTest {
 
         router.topology(new Topology(record.build()));
         router.followReplicas();
-        assertThat(router.replicas()).doesNotContain(earlier);
+        assertThat(router.views()).doesNotContain(earlier);
         EngineReplica later = new EngineReplica("us/0", "here", time.loop());
         own.put("us/0", later);
         router.followReplicas();
 
-        assertThat(new Client(router).session.home().replica()).isSameAs(later);
+        assertThat(new Client(router).session.home().own()).isSameAs(later);
     }
 
     @Test
@@ -437,6 +448,51 @@ final class ProvidedTest {
         new Client(router).send("GET k");
 
         assertThat(reads.getLast().read().floor()).isOne();
+    }
+
+    /** The provider still names this node, whose replica has gone. */
+    @Test
+    void aReadGoesToTheNextLeaderWhereThisNodeIsTakenForIt() {
+        nameAsLeader("here");
+        Client client = new Client(router);
+        client.send("GET k");
+        reads.getLast().completion().failed("is behind");
+        time.pass(4 * WAY_MILLIS);
+        assertThat(client.heard).isEmpty();
+
+        nameAsLeader("far");
+        reads.getLast().completion().failed("is behind");
+        time.settle();
+
+        assertThat(reads).extracting(Asked::node).containsExactly("near", "near", "far");
+    }
+
+    @Test
+    void aWriteIsNotAppliedWhereThisNodeIsTakenForTheLeader() {
+        nameAsLeader("here");
+        Client client = new Client(router);
+
+        client.send("SET k v");
+        passSeconds(3);
+
+        assertThat(client.heard).singleElement().asString().contains("this node has no replica of group us/0");
+    }
+
+    @Test
+    void theNextLeaderIsHeardOfAfterAClientHasAskedThisNodeForATurn() {
+        nameAsLeader("here");
+        new Client(router).send("BLPOP k 0");
+        time.settle();
+        leaders.clear();
+
+        nameAsLeader("far");
+
+        assertThat(leaders).as("told by the provider's router, and by this one").containsExactly("far", "far");
+    }
+
+    private void nameAsLeader(String node) {
+        replica("near").follow(node);
+        time.pass(4 * WAY_MILLIS);
     }
 
     private EngineReplica giveReplica(int entries) {

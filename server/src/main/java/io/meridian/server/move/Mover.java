@@ -96,12 +96,12 @@ public final class Mover implements AutoCloseable {
 
     private List<LeftOvers.Shown> shown() {
         // Of a group without a replica here, the provider's tells.
-        return router.replicas().stream()
-                .map(replica -> new LeftOvers.Shown(
-                        replica.group(),
-                        replica.isLeader(),
-                        replica.isServing() || replica.isLive(),
-                        replica.residences()))
+        return router.views().stream()
+                .map(view -> new LeftOvers.Shown(
+                        view.group(),
+                        view instanceof io.meridian.engine.entry.Replica own && own.isLeader(),
+                        view.isInformed(),
+                        view.residences()))
                 .toList();
     }
 

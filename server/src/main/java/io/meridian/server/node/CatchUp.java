@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.engine.entry.GroupView;
 import io.meridian.store.Replica;
 import io.meridian.store.ReplicaStatus;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * Waits until this node's replicas, or those of its providers, show all that their groups' leaders had committed when
  * asked.
  */
-record CatchUp(Collection<? extends io.meridian.engine.entry.Replica> replicas, ScheduledExecutorService timer) {
+record CatchUp(Collection<? extends GroupView> replicas, ScheduledExecutorService timer) {
     private static final long LOOK_MILLIS = 10;
 
     /**
@@ -58,7 +59,7 @@ record CatchUp(Collection<? extends io.meridian.engine.entry.Replica> replicas, 
     }
 
     /** A replica that has not been seen to be fresh yet. */
-    private record Wanted(io.meridian.engine.entry.Replica replica, long committedIndex, long askedNanos) {
+    private record Wanted(GroupView replica, long committedIndex, long askedNanos) {
         /**
          * Whether the replica shows all that was committed when asked. A leader does if a majority has just confirmed
          * it; another replica does once its state is more recent than the question.

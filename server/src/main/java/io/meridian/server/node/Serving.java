@@ -490,7 +490,7 @@ public final class Serving implements AutoCloseable {
 
     /** Adds this node's checks: each replica lives until it fails, and is ready as {@link ReplicaReadiness} says. */
     public void checks(Health health) {
-        health.catchUpBy(timeout -> new CatchUp(router.replicas(), timer).within(timeout));
+        health.catchUpBy(timeout -> new CatchUp(router.views(), timer).within(timeout));
 
         health.readyWhile(
                 "providers",
