@@ -5,11 +5,7 @@ import io.grpc.BindableService;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.resp.InputBudget;
-import io.meridian.resp.RespLimits;
 import io.meridian.resp.RespServer;
-import io.meridian.resp.RespWriter;
-import io.meridian.rest.RestLimits;
 import io.meridian.rest.RestServer;
 import io.meridian.router.Counters;
 import io.meridian.router.Credentials;
@@ -20,7 +16,6 @@ import io.meridian.router.Turns;
 import io.meridian.router.forward.ForwardClient;
 import io.meridian.router.forward.ForwardService;
 import io.meridian.router.forward.NewsService;
-import io.meridian.router.tls.ClientTls;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.topology.GroupId;
 import io.meridian.router.topology.HostPort;
@@ -52,15 +47,12 @@ import io.meridian.store.transport.StandingChannels;
 import io.meridian.store.transport.TransportOptions;
 import io.meridian.store.transport.TransportSnapshot;
 import io.meridian.store.transport.TransportThreads;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -70,7 +62,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,11 +69,6 @@ import org.slf4j.LoggerFactory;
 /** The parts of a node that serve: its replicas, the router over them, the frontends, and the way to other nodes. */
 public final class Serving implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Serving.class);
-    /** Answers that clients of HTTP have not taken may be as large as this part of the heap. */
-    private static final int UNTAKEN_HEAP_DIVISOR = 8;
-
-    /** A client that has too many replies unread is disconnected when it takes none of them for this long. */
-    private static final long UNREAD_MILLIS_MAX = 10_000;
     /** The pause between two looks for clients that have not used their turn. */
     private static final long TURN_MILLIS = 500;
     /** The pause between two samples of how much has been done, from which INFO tells the pace. */
@@ -92,11 +78,6 @@ public final class Serving implements AutoCloseable {
     /** The pause between two looks whether the files with certificates have changed. */
     private static final long CERTIFICATES_MILLIS = 10_000;
     /**
-     * Waiting input may take this part of the memory for buffers outside of the heap, which is as large as the heap by
-     * default.
-     */
-    private static final long WAITING_INPUT_SHARE = 4;
-    /**
      * Long requests may take this part of a node's heap. Clients' names take twice as much at most, see {@link
      * Router.Settings}: with the default for keys and values, that leaves a fifth for all else.
      */
@@ -105,7 +86,6 @@ public final class Serving implements AutoCloseable {
     private final long startedNanos = System.nanoTime();
     private final NodeConfig config;
     private final Shared shared;
-    private final Optional<Certificates> certificates;
     private final LiveLimits limits;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private volatile boolean isServing;
@@ -173,7 +153,6 @@ public final class Serving implements AutoCloseable {
         PeerIdentity self = setup.self();
         PeerChannels peers = setup.channels();
         TransportOptions options = TransportOptions.defaults();
-        this.certificates = certificates;
         this.channels = new StandingChannels(peers, shared.addresses(), ForwardClient.MESSAGE_BYTES_MAX);
         NodeReplicas.learnAddresses(found.topology(), shared.addresses());
         try {
@@ -237,8 +216,9 @@ public final class Serving implements AutoCloseable {
                     "reading certificates",
                     () -> own.look(System.currentTimeMillis())));
             checks(health);
-            this.resp = opened(listening("listen.resp", config.listen().resp(), address -> respServer(address)));
-            this.rest = opened(listening("listen.rest", config.listen().rest(), address -> restServer(address)));
+            Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
+            this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
+            this.rest = opened(listening("listen.rest", config.listen().rest(), frontends::restServer));
             isServing = true;
         } catch (IOException | StoreException | RuntimeException failed) {
             close();
@@ -284,35 +264,6 @@ public final class Serving implements AutoCloseable {
             Oversight oversight)
             throws IOException, StoreException {
         return new Serving(config, found, certificates, shared, oversight);
-    }
-
-    private RespServer respServer(InetSocketAddress address) throws IOException {
-        return new RespServer(
-                router,
-                new RespLimits(
-                        config.limits().requestBytes(),
-                        config.limits().replyBytes(),
-                        config.limits().outputBytesPerConnection(),
-                        UNREAD_MILLIS_MAX,
-                        config.limits().pipelineCommands(),
-                        limits::connections),
-                new InputBudget(config.limits().inputBytesPerConnection(), shared.heapBytes() / WAITING_INPUT_SHARE),
-                shared.loops().group(),
-                shared.loops().channelType(),
-                certificates.map(Certificates::forResp).orElse(ClientTls.NONE),
-                address);
-    }
-
-    private RestServer restServer(InetSocketAddress address) throws IOException {
-        return new RestServer(
-                router,
-                restLimits(),
-                this::health,
-                Serving::respBytes,
-                shared.loops().group(),
-                shared.loops().channelType(),
-                certificates.map(Certificates::forHttp).orElse(ClientTls.NONE),
-                address);
     }
 
     /** A part that listens when it starts. */
@@ -453,39 +404,8 @@ public final class Serving implements AutoCloseable {
         return server;
     }
 
-    private RestLimits restLimits() {
-        return new RestLimits(
-                config.limits().requestBytes(),
-                config.limits().replyBytes(),
-                config.limits().httpBodyBytes(Runtime.getRuntime().maxMemory(), shared.nodes()),
-                config.limits().httpHeaderBytes(),
-                config.limits().pipelineCommands(),
-                limits::connections,
-                config.timeouts().httpHeader().toMillis(),
-                config.timeouts().idleHttp().toMillis(),
-                shared.heapBytes() / UNTAKEN_HEAP_DIVISOR);
-    }
-
     private static InetSocketAddress address(HostPort address) {
         return new InetSocketAddress(address.host(), address.port());
-    }
-
-    private static byte[] respBytes(List<io.meridian.engine.Reply> replies) {
-        RespWriter writer = new RespWriter();
-        for (io.meridian.engine.Reply reply : replies) {
-            writer.write(reply, 2);
-        }
-        return Arrays.copyOf(writer.array(), writer.length());
-    }
-
-    private void health(String path, String query, Consumer<RestServer.Verdict> answer) {
-        try {
-            Map<String, List<String>> parameters = new QueryStringDecoder(query, false).parameters();
-            var _ = health.answer(path, parameters)
-                    .thenAccept(report -> answer.accept(new RestServer.Verdict(report.isGood(), report.text())));
-        } catch (IllegalArgumentException malformed) {
-            answer.accept(new RestServer.Verdict(false, "[-]request " + malformed.getMessage() + "\n"));
-        }
     }
 
     /** Adds this node's checks: each replica lives until it fails, and is ready as {@link ReplicaReadiness} says. */

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.engine.Reply;
+import io.meridian.resp.InputBudget;
+import io.meridian.resp.RespLimits;
+import io.meridian.resp.RespServer;
+import io.meridian.resp.RespWriter;
+import io.meridian.rest.RestLimits;
+import io.meridian.rest.RestServer;
+import io.meridian.router.Router;
+import io.meridian.router.tls.ClientTls;
+import io.meridian.server.admin.Health;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.tls.Certificates;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Starts the servers that a node's clients speak to, within the limits of its configuration and its heap. */
+record Frontends(
+        NodeConfig config,
+        LiveLimits limits,
+        Serving.Shared shared,
+        Optional<Certificates> certificates,
+        Router router,
+        Health health) {
+    /** Answers that clients of HTTP have not taken may be as large as this part of the heap. */
+    private static final int UNTAKEN_HEAP_DIVISOR = 8;
+
+    /** A client that has too many replies unread is disconnected when it takes none of them for this long. */
+    private static final long UNREAD_MILLIS_MAX = 10_000;
+    /**
+     * Waiting input may take this part of the memory for buffers outside of the heap, which is as large as the heap by
+     * default.
+     */
+    private static final long WAITING_INPUT_SHARE = 4;
+
+    RespServer respServer(InetSocketAddress address) throws IOException {
+        return new RespServer(
+                router,
+                new RespLimits(
+                        config.limits().requestBytes(),
+                        config.limits().replyBytes(),
+                        config.limits().outputBytesPerConnection(),
+                        UNREAD_MILLIS_MAX,
+                        config.limits().pipelineCommands(),
+                        limits::connections),
+                new InputBudget(config.limits().inputBytesPerConnection(), shared.heapBytes() / WAITING_INPUT_SHARE),
+                shared.loops().group(),
+                shared.loops().channelType(),
+                certificates.map(Certificates::forResp).orElse(ClientTls.NONE),
+                address);
+    }
+
+    RestServer restServer(InetSocketAddress address) throws IOException {
+        return new RestServer(
+                router,
+                restLimits(),
+                this::answerHealth,
+                Frontends::respBytes,
+                shared.loops().group(),
+                shared.loops().channelType(),
+                certificates.map(Certificates::forHttp).orElse(ClientTls.NONE),
+                address);
+    }
+
+    private RestLimits restLimits() {
+        return new RestLimits(
+                config.limits().requestBytes(),
+                config.limits().replyBytes(),
+                config.limits().httpBodyBytes(Runtime.getRuntime().maxMemory(), shared.nodes()),
+                config.limits().httpHeaderBytes(),
+                config.limits().pipelineCommands(),
+                limits::connections,
+                config.timeouts().httpHeader().toMillis(),
+                config.timeouts().idleHttp().toMillis(),
+                shared.heapBytes() / UNTAKEN_HEAP_DIVISOR);
+    }
+
+    private static byte[] respBytes(List<Reply> replies) {
+        RespWriter writer = new RespWriter();
+        for (Reply reply : replies) {
+            writer.write(reply, 2);
+        }
+        return Arrays.copyOf(writer.array(), writer.length());
+    }
+
+    private void answerHealth(String path, String query, Consumer<RestServer.Verdict> answer) {
+        try {
+            Map<String, List<String>> parameters = new QueryStringDecoder(query, false).parameters();
+            var _ = health.answer(path, parameters)
+                    .thenAccept(report -> answer.accept(new RestServer.Verdict(report.isGood(), report.text())));
+        } catch (IllegalArgumentException malformed) {
+            answer.accept(new RestServer.Verdict(false, "[-]request " + malformed.getMessage() + "\n"));
+        }
+    }
+}
