@@ -56,7 +56,7 @@ final class AppliedElsewhere implements Waits.Wait {
      * write: until it leads, all regions are asked, and one of those that have the writes is not counted.
      */
     private static boolean hasWritesAtHome(Topology topology, GroupRoute route) {
-        return !topology.record().getChange().getIsUnderWay()
+        return !topology.isChanging()
                 || route.leader()
                         .flatMap(topology::regionOf)
                         .filter(region -> region.name().equals(route.homeRegion()))

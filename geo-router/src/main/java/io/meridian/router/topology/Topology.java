@@ -203,6 +203,20 @@ public final class Topology {
         return groups.keySet().stream().filter(id -> id.home().equals(region)).count() > 1;
     }
 
+    /** Whether the last change that was ordered is not complete yet. */
+    public boolean isChanging() {
+        return record.getChange().getIsUnderWay();
+    }
+
+    /** The groups that the last change has failed over. */
+    public List<Group> failedOverGroups() {
+        // An epoch's number is the version that has begun it.
+        return groups.values().stream()
+                .filter(group -> group.lineage().getEpoch().getNumber()
+                        == record.getChange().getSince())
+                .toList();
+    }
+
     /** The group that keeps the catalog: of those that the cluster began with, the first by name. */
     public Group catalogGroup() {
         return groups.values().stream()

@@ -167,7 +167,7 @@ public final class TopologyEdit {
     public void removeNode(NodeId node, Predicate<NodeId> isThere) throws RefusedException {
         if (now().findNode(node).isPresent()) {
             relieve(node, isThere);
-            resumes |= before.isLeaving(node) && !before.record().getChange().getIsUnderWay();
+            resumes |= before.isLeaving(node) && !before.isChanging();
             node(node).setIsLeaving(true);
         }
     }

@@ -14,7 +14,6 @@ import io.meridian.proto.TopologyRecord;
 import io.meridian.router.topology.NodeAddress;
 import io.meridian.router.topology.NodeId;
 import io.meridian.router.topology.Topology;
-import io.meridian.router.topology.TopologyEdit;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.NodeCalendar;
 import io.meridian.store.Replica;
@@ -169,8 +168,9 @@ public final class CatalogKeeper implements AutoCloseable {
             isFixed |= store.replicas().stream().allMatch(Replica::isServing);
             follow();
             askWhereStale();
-            complete();
-            release();
+            if (catalogReplica().filter(Replica::isLeader).isPresent()) {
+                new Completion(this).look();
+            }
             if (config.join().isAfterLostDisk()
                     && store.replicas().stream()
                             .anyMatch(replica -> replica.members().isLockedOut())) {
@@ -181,7 +181,7 @@ public final class CatalogKeeper implements AutoCloseable {
         } catch (RuntimeException | Error failed) {
             LOG.error("looking after the topology failed, and is tried again", failed);
         }
-        later(this::look, topology().record().getChange().getIsUnderWay() ? CHANGING_LOOK_MILLIS : LOOK_MILLIS);
+        later(this::look, topology().isChanging() ? CHANGING_LOOK_MILLIS : LOOK_MILLIS);
     }
 
     private Optional<Replica> catalogReplica() {
@@ -222,7 +222,7 @@ public final class CatalogKeeper implements AutoCloseable {
                         "the topology has version {}: {}{}",
                         now.version(),
                         now.record().getChange().getDescription(),
-                        now.record().getChange().getIsUnderWay() ? "" : " has ended");
+                        now.isChanging() ? "" : " has ended");
                 node.follow(now);
                 followedVersion = now.version();
             }
@@ -304,39 +304,6 @@ public final class CatalogKeeper implements AutoCloseable {
                     }
                     learn(given.getTopology());
                 }));
-    }
-
-    /** Ends the change that is under way once all have followed it, where this node leads the catalog's group. */
-    private void complete() {
-        if (topology().record().getChange().getIsUnderWay()
-                && catalogReplica().filter(Replica::isLeader).isPresent()) {
-            Survey survey = survey(false);
-            if (survey.topology().record().getChange().getIsUnderWay()
-                    && survey.awaited().isEmpty()) {
-                proposeHere(TopologyEdit.completed(survey.topology(), survey::isSettled, survey::hasCaughtUp)
-                                .record())
-                        .join();
-            }
-        }
-    }
-
-    /**
-     * Lets replicas go that a change has kept because another node was away, where this node leads the catalog's group.
-     */
-    private void release() {
-        if (hasKeptReplicas(topology())
-                && catalogReplica().filter(Replica::isLeader).isPresent()) {
-            Survey survey = survey(false);
-            if (hasKeptReplicas(survey.topology())) {
-                TopologyEdit.released(survey.topology(), survey::isSettled, survey::hasCaughtUp)
-                        .ifPresent(next -> proposeHere(next.record()).join());
-            }
-        }
-    }
-
-    private static boolean hasKeptReplicas(Topology now) {
-        return !now.record().getChange().getIsUnderWay()
-                && now.record().getGroupsList().stream().anyMatch(group -> group.getOutgoingCount() > 0);
     }
 
     /** Asks all nodes about their replicas, and learns of newer topologies; blocks some seconds at most. */

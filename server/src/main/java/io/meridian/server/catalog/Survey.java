@@ -97,10 +97,7 @@ record Survey(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
 
     /** The groups that the change under way waits for: of a fail-over its own, for others may be lost too; else all. */
     private List<Group> concerned() {
-        List<Group> failedOver = topology.groups().stream()
-                .filter(group -> group.lineage().getEpoch().getNumber()
-                        == topology.record().getChange().getSince())
-                .toList();
+        List<Group> failedOver = topology.failedOverGroups();
         return failedOver.isEmpty() ? topology.groups() : failedOver;
     }
 

@@ -61,7 +61,7 @@ record Upgrade(Checkups checkups) {
     /** Why a group would lack a majority without this node; empty where none would. */
     private Optional<String> lackOfVoters(String node) {
         for (Group group : checkups.topology().groups()) {
-            if (checkups.topology().record().getChange().getIsUnderWay() && !isOut(node, group)) {
+            if (checkups.topology().isChanging() && !isOut(node, group)) {
                 // The topology has the voters that the group is to have, not those that it has.
                 return Optional.of("the members are being changed, and any node may be needed as a voter");
             }

@@ -75,7 +75,7 @@ final class ServingMeters {
                 "meridian.topology.changing",
                 "1 while a change of the members is under way.",
                 Map.of(),
-                () -> serving.topology().record().getChange().getIsUnderWay() ? 1 : 0);
+                () -> serving.topology().isChanging() ? 1 : 0);
         serving.replicas().listen(new NodeReplicas.Listener() {
             @Override
             public void added(Replica replica, boolean isLate) {

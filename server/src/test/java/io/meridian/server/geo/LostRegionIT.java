@@ -232,7 +232,7 @@ final class LostRegionIT {
 
             HttpResponse<String> again = operator.give("eu-2", order + 2);
 
-            if (cluster.node("eu-2").topology().record().getChange().getIsUnderWay()) {
+            if (cluster.node("eu-2").topology().isChanging()) {
                 assertThat(again.statusCode()).as(again.body()).isEqualTo(202);
             }
             operator.carryOut("eu-2", order + 2);
