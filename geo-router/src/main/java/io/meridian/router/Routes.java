@@ -56,8 +56,9 @@ final class Routes {
         return Optional.ofNullable(byName.get(group));
     }
 
-    /** Looks whether new replicas have caught up, which no event tells; about once a second. */
+    /** Looks whether new replicas have caught up, which no event tells, and which have gone; about once a second. */
     void tend() {
+        router.turns().retainOnly(replicas.values());
         if (all.stream().anyMatch(route -> route.isRemote() && route.isOn(self))) {
             follow();
         }

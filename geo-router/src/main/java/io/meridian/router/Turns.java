@@ -7,6 +7,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Effects.Name;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -133,6 +134,11 @@ public final class Turns {
         if (group != null) {
             group.expect(name);
         }
+    }
+
+    /** Forgets the replicas that the node has given up: their keys must not stay in memory for this. */
+    void retainOnly(Collection<Replica> running) {
+        groups.values().removeIf(group -> !running.contains(group.replica));
     }
 
     /** Passes on turns that were not used; to be called now and then. */

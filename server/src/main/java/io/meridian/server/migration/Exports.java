@@ -241,7 +241,7 @@ public final class Exports implements AutoCloseable {
             this.name = name;
             this.database = database;
             this.layout = layout;
-            this.replicas = replicas;
+            this.replicas = new ArrayList<>(replicas);
         }
 
         /** Whether its thread has ended, and nobody is still about to fetch something of it. */
@@ -285,6 +285,9 @@ public final class Exports implements AutoCloseable {
             } catch (RuntimeException | Error failed) { // Whatever it is, the one who fetches must hear of it.
                 LOG.error("database {} could not be exported", database.name(), failed);
                 fail(failed.toString());
+            } finally {
+                // The last run is kept, and must not keep replicas that the node gives up.
+                replicas.clear();
             }
         }
 

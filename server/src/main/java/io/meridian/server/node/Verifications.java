@@ -166,10 +166,12 @@ final class Verifications implements Order, NodeReplicas.Listener, AutoCloseable
             }
             return found;
         });
+        // The run is kept for long, and must not keep replicas that the node has given up.
+        int groups = replicas.size();
         return () -> switch (end.state()) {
             case RUNNING ->
-                Outcome.underWay("comparing: %d of %d groups done".formatted(found.size(), replicas.size()))
-                        .at(found.size(), replicas.size());
+                Outcome.underWay("comparing: %d of %d groups done".formatted(found.size(), groups))
+                        .at(found.size(), groups);
             case FAILED -> new Outcome(State.INCOMPLETE, "it failed: " + end.exceptionNow());
             case CANCELLED -> Outcome.refused("the node stops");
             case SUCCESS -> outcome(found);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,6 +83,34 @@ final class LimitedReplicasIT {
             try (Client alone = cluster.client(bare)) {
                 assertThat(alone.run("GET k")).isEqualTo("mine");
             }
+        }
+    }
+
+    /** The limit is there to save that memory. */
+    @Test
+    void nothingKeepsAReplicaInMemoryThatTheNodeHasGivenUp() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(2)
+                .with(PATIENT)
+                .with("anonymous-database: default")
+                .with("backup: {folder: \"" + Files.createDirectory(folder.resolve("saved")) + "\"}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster);
+                Client client = cluster.client("us-1")) {
+            operator.carryOut("us-1", "set-voters?group=us/0&voter=us-1&run=1");
+            client.pipeline(List.of("CLIENT TRACKING ON NOLOOP", "GET k", "WATCH k", "UNWATCH", "BLPOP jobs 0.01"));
+            operator.carryOut("us-1", "verify?run=2");
+            operator.carryOut("us-1", "backup?run=3");
+            assertThat(operator.give("us-1", "export-piece?run=e&piece=0").statusCode())
+                    .isIn(200, 202);
+            WeakReference<?> replica = new WeakReference<>(cluster.replica("us-1", "us"));
+
+            operator.carryOut("us-2", "set-voters?group=us/0&voter=us-2&run=4");
+            operator.carryOut("us-2", "limit-replicas?region=us&count=1&run=5");
+
+            Await.until("it is garbage", () -> {
+                System.gc();
+                return replica.refersTo(null);
+            });
         }
     }
 
