@@ -306,14 +306,12 @@ final class AwaitedRead {
             // covers every floor that is true, and waits for none that a client has invented.
             Here here = new Here();
             var _ = leader.begin(here);
-            if (route.isFromBeforeFailOver()) {
-                // This replica still leads the voters from before the fail-over, so it must not answer.
-                here.failed("the replica here is from before a fail-over");
-                return;
-            }
             Replica own = route.own();
             if (own == null) {
                 here.failed(route.noReplica());
+            } else if (own.epoch() < route.epoch()) {
+                // This replica still leads the voters from before the fail-over, so it must not answer.
+                here.failed("the replica here is from before a fail-over");
             } else {
                 localRead(own).newest(lane::run, lane::run, here);
             }

@@ -155,7 +155,7 @@ final class GroupRoute {
 
     /** Whether this node has no replica of the group, or none that has caught up since it was given one. */
     boolean isRemote() {
-        return view instanceof RemoteReplica;
+        return own() == null;
     }
 
     Optional<RemoteReplica> remote() {

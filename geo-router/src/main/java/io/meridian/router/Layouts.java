@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router;
 
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.router.topology.Database;
@@ -86,13 +87,13 @@ public final class Layouts {
     /** Takes over what this node's replicas show, and ends holds that have lasted long enough; about once a second. */
     synchronized void tend() {
         for (GroupRoute route : router.routes()) {
-            Replica own = route.own();
+            GroupView view = route.view();
             // By the topology, not the route: that hears of a new epoch a moment later.
-            if (own != null && own.epoch() != Router.epochOf(route.id(), router.topology())) {
+            if (view instanceof Replica own && own.epoch() != Router.epochOf(route.id(), router.topology())) {
                 // It may show a move that the fail-over has lost.
                 continue;
             }
-            route.view().residences().forEach((database, residence) -> {
+            view.residences().forEach((database, residence) -> {
                 OfDatabase one = databases.get(database);
                 if (one != null) {
                     learn(one, residence.layout());

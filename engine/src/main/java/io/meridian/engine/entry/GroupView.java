@@ -132,6 +132,9 @@ public interface GroupView {
      */
     Runnable whenChanged(int database, int number, Bytes key, Runnable action);
 
-    /** Calls the listener, on any thread, when the leader or this replica's knowledge of it changed. */
+    /**
+     * Calls the listener, on any thread, when the leader or this node's knowledge of it changed. Only a {@link Replica}
+     * takes more than one.
+     */
     void onLeaderChange(Runnable listener);
 }
