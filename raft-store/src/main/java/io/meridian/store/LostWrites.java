@@ -24,8 +24,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -35,11 +37,14 @@ import java.util.stream.IntStream;
  * state that is gone. For one thread.
  */
 final class LostWrites implements Closeable {
+    /** Of one origin: as many as a group remembers, and more than it has under way. */
+    private static final int SEQUENCES_KEPT = 4_096;
+
     private final Path folder;
     private final CommandTable commands;
     private final Map<String, CommandFile> files = new TreeMap<>();
-    // A bundle that was sent again is in the log twice, and was applied once.
-    private final Map<Long, Long> sequenceByOrigin = new HashMap<>();
+    // A bundle that was sent again is in the log twice, and was applied once. Bundles need not come in order.
+    private final Map<Long, NavigableSet<Long>> sequencesByOrigin = new HashMap<>();
     private long writes;
 
     /**
@@ -97,14 +102,20 @@ final class LostWrites implements Closeable {
         byte[] entry = new byte[record.content().remaining()];
         record.content().duplicate().get(entry);
         for (Section section : EntryReader.open(Bytes.of(entry)).sections()) {
-            if (section instanceof Section.Writes bundle
-                    && bundle.sequence() > sequenceByOrigin.getOrDefault(bundle.origin(), 0L)) {
-                sequenceByOrigin.put(bundle.origin(), bundle.sequence());
-                if (isLost) {
-                    add(bundle);
-                }
+            if (section instanceof Section.Writes bundle && isFirst(bundle) && isLost) {
+                add(bundle);
             }
         }
+    }
+
+    /** Notes a bundle, and tells whether it was not seen before. */
+    private boolean isFirst(Section.Writes bundle) {
+        NavigableSet<Long> seen = sequencesByOrigin.computeIfAbsent(bundle.origin(), _ -> new TreeSet<>());
+        boolean isFirst = seen.add(bundle.sequence());
+        if (seen.size() > SEQUENCES_KEPT) {
+            var _ = seen.pollFirst();
+        }
+        return isFirst;
     }
 
     private void add(Section.Writes bundle) throws IOException {

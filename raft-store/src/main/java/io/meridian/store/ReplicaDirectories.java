@@ -83,14 +83,11 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
             return;
         }
         try {
-            if (membership.epoch().getNumber() > 0) {
-                ReplicaFolder folder = open(membership);
-                if (folder.epoch() < membership.epoch().getNumber()) {
-                    setAside(membership, folder);
-                    return;
-                }
-            }
-            if (isInDoubt) {
+            ReplicaFolder folder = open(membership);
+            // Its epoch is the higher one where a fail-over was given up, or where this topology is old.
+            if (folder.epoch() != membership.epoch().getNumber() && folder.epoch() <= membership.version()) {
+                setAside(membership, folder);
+            } else if (isInDoubt) {
                 keep(membership, "the catalog was failed over, and may have forgotten that it voted");
             } else {
                 delete(membership);

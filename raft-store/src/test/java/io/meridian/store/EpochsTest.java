@@ -9,6 +9,7 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.TermEnd;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import java.io.IOException;
@@ -79,6 +80,31 @@ final class EpochsTest {
         }
 
         assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(0, true));
+    }
+
+    @Test
+    void aBundleThatHasComeBehindALaterOneIsLostAllTheSame() throws Exception {
+        try (SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("log")), _ -> {})) {
+            TestClient client = new TestClient();
+            log.append(List.of(record(1, 1, client.bundle("SET k v")), record(2, 1, client.bundle("SET k v"))));
+            Bundle late = client.bundle("INCR n");
+            log.append(List.of(record(3, 1, client.bundle("SET k v")), record(4, 2, late)));
+        }
+
+        assertThat(lostWrites(EPOCH)).isEqualTo(new LostWrites.Found(1, true));
+    }
+
+    @Test
+    void aReplicaKnowsWhereItHasLeftOnlyThoseEpochsThatItWasIn() throws Exception {
+        ReplicaFolder replica = ReplicaFolder.open(folder, "test", "a", "us/0", List.of("a"));
+        replica.enterEpoch(5, 40, 0);
+        replica.enterEpoch(9, 100, 0);
+
+        ReplicaFolder again = ReplicaFolder.open(folder, "test", "a", "us/0", List.of("a"));
+        assertThat(again.lastIndexIn(0)).hasValue(40);
+        assertThat(again.lastIndexIn(5)).hasValue(100);
+        assertThat(again.lastIndexIn(7)).as("of the other side of a cut").isEmpty();
+        assertThat(again.lastIndexIn(9)).isEmpty();
     }
 
     /** So it is after a second fail-over, when the source's log no longer reaches back to the first. */

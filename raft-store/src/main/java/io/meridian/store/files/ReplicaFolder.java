@@ -249,8 +249,11 @@ public final class ReplicaFolder {
 
     /** The entry behind which the log has left an epoch for a later one; empty where it is not known to have. */
     public OptionalLong lastIndexIn(long earlierEpoch) {
-        Map.Entry<Long, Long> next = enteredEpochs().higherEntry(earlierEpoch);
-        return next == null ? OptionalLong.empty() : OptionalLong.of(next.getValue());
+        NavigableMap<Long, Long> entered = enteredEpochs();
+        Map.Entry<Long, Long> next = entered.higherEntry(earlierEpoch);
+        // A lower number may also be that of a fail-over on the other side of a cut, which this log was never in.
+        boolean wasInIt = earlierEpoch == 0 || entered.containsKey(earlierEpoch);
+        return next == null || !wasInIt ? OptionalLong.empty() : OptionalLong.of(next.getValue());
     }
 
     private NavigableMap<Long, Long> enteredEpochs() {
