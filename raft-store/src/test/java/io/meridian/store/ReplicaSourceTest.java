@@ -124,12 +124,18 @@ final class ReplicaSourceTest {
                 duty.tick(System.nanoTime());
                 return backups.archivedMillis() > 0;
             });
-            long archived = leader.appliedIndex();
             Files.move(saved, folder.resolve("away"));
+            eventually("the archive fails", () -> {
+                client.run(cluster, "INCR n");
+                duty.tick(System.nanoTime());
+                return !backups.troubles(System.nanoTime()).isEmpty();
+            });
+            // It is not ticked meanwhile: so it reads no more, as when it has a full piece that it cannot send.
+            long read = leader.appliedIndex();
 
             eventually("the follower has cut its log twice over", () -> {
                 client.run(cluster, "INCR n");
-                return follower.source().entry(archived + 1).isEmpty()
+                return follower.source().entry(read + 1).isEmpty()
                         && follower.counters().snapshotsSaved()
                                 > leader.counters().snapshotsSaved() + 1;
             });
@@ -140,7 +146,7 @@ final class ReplicaSourceTest {
                     .isEqualTo(leader.digest().value().toString());
             eventually("the leader cuts its log too", () -> {
                 client.run(cluster, "INCR n");
-                return leader.source().entry(archived + 1).isEmpty();
+                return leader.source().entry(read + 1).isEmpty();
             });
         }
     }

@@ -115,6 +115,8 @@ public final class GroupBackups {
     public Duty lead(Source source, Executor backupThread) {
         // The target tells which of those before are of this history.
         madeIndex = 0;
+        // Until the target has told where the archive ends, which may take long.
+        source.keepLogBehind(0);
         Duty begun = new Duty(source, backupThread);
         duty = begun;
         return begun;
@@ -150,8 +152,12 @@ public final class GroupBackups {
         }
 
         private synchronized void catchUp() throws IOException {
-            if (!hasEnded) {
-                archiver.advance(true);
+            try {
+                if (!hasEnded) {
+                    archiver.advance(true);
+                }
+            } catch (RuntimeException failed) { // As any failure of one group's backup: those of the others go on.
+                throw new IOException("its log cannot be archived: " + failed, failed);
             }
         }
 
