@@ -51,7 +51,7 @@ record Changes(CatalogKeeper keeper) {
         /** Whether the same is under way, as for an operator who was interrupted and gives the order again. */
         boolean repeats(Topology topology) {
             Change last = topology.record().getChange();
-            return !isDryRun && last.getIsUnderWay() && last.getDescription().equals(description);
+            return last.getIsUnderWay() && last.getDescription().equals(description);
         }
 
         /** Whether the topology's last change is this one. */
@@ -103,7 +103,7 @@ record Changes(CatalogKeeper keeper) {
             what.make(edit, survey);
             Change last = now.record().getChange();
             if (!edit.isAny()) {
-                return wish.repeats(now) ? progress(survey) : nothingToDo(wish, survey);
+                return wish.repeats(now) && !wish.isDryRun() ? progress(survey) : nothingToDo(wish, survey);
             }
             if (last.getIsUnderWay() && !wish.supersedes()) {
                 throw new RefusedException("another change is under way: " + last.getDescription() + " ("

@@ -49,12 +49,15 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
         if (wish.isInDoubt(keeper.proposed(), survey)) {
             return Changes.inDoubt(now);
         }
+        if (wish.repeats(now) && !wish.supersedes()) {
+            return again(wish, survey);
+        }
         List<Group> lost = now.groups().stream()
                 .filter(isNamed)
                 .filter(group -> survey.leaderOf(group).isEmpty())
                 .toList();
         if (lost.isEmpty()) {
-            return wish.repeats(now) ? Changes.progress(survey) : noneLost(wish, isNamed, survey);
+            return noneLost(wish, isNamed, survey);
         }
         try {
             TopologyEdit edit = new TopologyEdit(now);
@@ -90,6 +93,14 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
         } catch (RefusedException refused) {
             return Outcome.refused(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** The answer to an operator who was interrupted: until its source leads, the group looks as lost as before. */
+    private static Outcome again(Changes.Wish wish, Survey survey) {
+        return wish.isDryRun()
+                ? Outcome.done("under way already: " + wish.description() + ". This would only watch it, and lose no"
+                        + " more; where it cannot end, --supersede begins anew")
+                : Changes.progress(survey);
     }
 
     /** What else an operator should know before saying yes, a line each. */

@@ -121,8 +121,8 @@ public final class MachineChecks {
                         Severity.NOTE,
                         "set-aside",
                         store.resolve(name) + " may have writes that a fail-over has lost",
-                        "Replay what is needed, from one node only, then remove the folder on each: see"
-                                + " docs/operations.md#a-lost-region."));
+                        "Replay what is needed, for each group from the one node that has most, and remove the folder"
+                                + " once no data is missed: see docs/operations.md#a-lost-region."));
             }
         }
         return found;

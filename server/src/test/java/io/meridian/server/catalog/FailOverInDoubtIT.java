@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One node of three runs, so the group that keeps the catalog has no leader. */
 final class FailOverInDoubtIT {
     @Test
-    void aFailOverThatWasProposedWaitsForTheNextLeaderOfTheCatalog(@TempDir Path folder) throws Exception {
+    void aFailOverThatWasProposedWaitsForALeaderAndIsNotBegunTwice(@TempDir Path folder) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3), folder, List.of("us-1"))) {
             Await.until("the node has its replica", () -> cluster.isServing("us-1"));
             NodeConfig config = ConfigLoader.parse("us-1", cluster.configuration("us-1"), folder, Map.of())
@@ -40,7 +40,18 @@ final class FailOverInDoubtIT {
 
                 assertThat(again.message()).contains("may have taken the change");
                 assertThat(again.state()).isEqualTo(Outcome.underWay("").state());
+
+                // The command line has a new run each time, and asks for a dry run first.
+                keeper.learn(keeper.proposed().record());
+                assertThat(repeated(keeper, wish, true, false).message()).contains("only watch it");
+                assertThat(repeated(keeper, wish, false, false).message()).contains("group us/0: waits for a leader");
+                assertThat(repeated(keeper, wish, false, true).message()).contains("no node that answers has a copy");
             }
         }
+    }
+
+    private static Outcome repeated(CatalogKeeper keeper, Changes.Wish first, boolean isDryRun, boolean supersedes) {
+        return new FailOver(keeper, 0)
+                .make(new Changes.Wish(first.description(), "2", isDryRun, supersedes), _ -> true, new RegionId("us"));
     }
 }

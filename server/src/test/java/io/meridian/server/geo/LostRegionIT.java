@@ -22,7 +22,6 @@ import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import io.meridian.store.Members;
 import io.meridian.store.Replica;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,29 +216,6 @@ final class LostRegionIT {
 
     private static Client clientOfEu(LocalCluster cluster, String node) {
         return Client.open(node, cluster.resp(node), 3, "default", LocalCluster.token("eu"));
-    }
-
-    /** The command line has a new run each time, and by then the groups are at home elsewhere. */
-    @Test
-    void aFailOverThatIsGivenAgainIsWatchedUntilTheGroupTakesWrites() throws Exception {
-        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 3, 0, "").with("raft: {election: 700ms}");
-        try (LocalCluster cluster = LocalCluster.start(plan, folder);
-                Operator operator = new Operator(cluster)) {
-            cluster.kill("ap-1", "ap-2", "ap-3");
-            String order = "fail-over?from=ap&to=eu&accept-loss&run=";
-            operator.carryOut("eu-2", order + "1&dry-run");
-            assertThat(operator.give("eu-2", order + 1).statusCode()).isEqualTo(202);
-
-            HttpResponse<String> again = operator.give("eu-2", order + 2);
-
-            if (cluster.node("eu-2").topology().isChanging()) {
-                assertThat(again.statusCode()).as(again.body()).isEqualTo(202);
-            }
-            operator.carryOut("eu-2", order + 2);
-            try (Client client = cluster.client("eu-1")) {
-                assertThat(client.run("SET k v")).isEqualTo("OK");
-            }
-        }
     }
 
     /** Else a fail-over that was given up could outrank a later one, by the clock of a single node. */
