@@ -83,7 +83,7 @@ public final class ChaosScenario {
     /** Runs everything. Blocks for a little more than the settings say. */
     public Report run() throws IOException, InterruptedException {
         Files.createDirectories(settings.out());
-        cluster.surroundings().missing().forEach(what -> say("this machine cannot have " + what));
+        missing().forEach(what -> say("this machine cannot have " + what));
         if (CI) {
             verdicts.put("machine", machine());
         }
@@ -117,9 +117,14 @@ public final class ChaosScenario {
         return !start.isBroken();
     }
 
+    /** No run with an operator upgrades. */
+    private List<String> missing() {
+        return cluster.surroundings().missing(changes.isEmpty());
+    }
+
     /** Whether every fault is possible on this machine; asked where CI=true, because nothing may be left out there. */
     private Verdict machine() {
-        List<String> missing = cluster.surroundings().missing();
+        List<String> missing = missing();
         return missing.isEmpty()
                 ? new Verdict.Holds("everything can be done to these nodes")
                 : new Verdict.Broken("this machine cannot have " + String.join("; nor ", missing));

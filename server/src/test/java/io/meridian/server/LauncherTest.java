@@ -430,7 +430,7 @@ final class LauncherTest {
                 .contains(" -ntp -N verify\n")
                 .endsWith(" -ntp test -o\n");
         assertThat(launcher.run(environment, "", "test", "chaos", "-Dseed=7").output())
-                .contains(" -pl chaos-tests -am verify ", " -Dit.test=ChaosIT ")
+                .contains(" -pl chaos-tests -am verify ", " -Dit.test=ChaosIT,DrillsIT,LivingClusterIT -Dliving.all ")
                 .endsWith(" -Dseed=7\n");
         Ended wrong = launcher.run(environment, "", "test", "choas");
         assertThat(wrong.status()).isEqualTo(1);

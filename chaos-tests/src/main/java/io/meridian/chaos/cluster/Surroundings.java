@@ -38,8 +38,12 @@ public record Surroundings(Network network, Optional<Disks> disks, Optional<Cloc
         return new Surroundings(new Network(host), disks, clocks, builds);
     }
 
-    /** The parts that this machine cannot have, each with what would help. */
-    public List<String> missing() {
+    /**
+     * The parts that this machine cannot have, each with what would help.
+     *
+     * @param upgrades whether the run would use builds
+     */
+    public List<String> missing(boolean upgrades) {
         List<String> missing = new ArrayList<>();
         if (disks.isEmpty()) {
             missing.add("disks that are full or lost: only root can mount them, on Linux");
@@ -47,7 +51,7 @@ public record Surroundings(Network network, Optional<Disks> disks, Optional<Cloc
         if (clocks.isEmpty()) {
             missing.add("clocks that are wrong: there is no libfaketime (Debian: apt-get install libfaketime)");
         }
-        if (builds.isEmpty()) {
+        if (upgrades && builds.isEmpty()) {
             missing.add("upgrades: there is no build of a next version");
         }
         return missing;

@@ -53,7 +53,7 @@ public final class FaultTable {
         return faults;
     }
 
-    /** The same with those for which the tests have no time; on devices no disk can be full. */
+    /** The same with those that not every run of the tests has time for; on devices no disk can be full. */
     public static List<Fault> longer(Cluster cluster, Optional<Devices> devices) {
         List<Fault> faults = new ArrayList<>(of(cluster));
         if (!cluster.layout().learners().isEmpty()) {
