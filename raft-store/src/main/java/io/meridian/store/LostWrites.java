@@ -37,14 +37,13 @@ import java.util.stream.IntStream;
  * state that is gone. For one thread.
  */
 final class LostWrites implements Closeable {
-    /** Of one origin: as many as a group remembers, and more than it has under way. */
-    private static final int SEQUENCES_KEPT = 4_096;
-
     private final Path folder;
     private final CommandTable commands;
     private final Map<String, CommandFile> files = new TreeMap<>();
     // A bundle that was sent again is in the log twice, and was applied once. Bundles need not come in order.
     private final Map<Long, NavigableSet<Long>> sequencesByOrigin = new HashMap<>();
+    // A group applies no bundle that its origin has given up, or has had the answer to.
+    private final Map<Long, Long> floorByOrigin = new HashMap<>();
     private long writes;
 
     /**
@@ -108,14 +107,12 @@ final class LostWrites implements Closeable {
         }
     }
 
-    /** Notes a bundle, and tells whether it was not seen before. */
+    /** Notes a bundle, and tells whether the group would have applied it here. */
     private boolean isFirst(Section.Writes bundle) {
         NavigableSet<Long> seen = sequencesByOrigin.computeIfAbsent(bundle.origin(), _ -> new TreeSet<>());
-        boolean isFirst = seen.add(bundle.sequence());
-        if (seen.size() > SEQUENCES_KEPT) {
-            var _ = seen.pollFirst();
-        }
-        return isFirst;
+        long floor = floorByOrigin.merge(bundle.origin(), bundle.ackedBelow(), Math::max);
+        seen.headSet(floor).clear();
+        return bundle.sequence() >= floor && seen.add(bundle.sequence());
     }
 
     private void add(Section.Writes bundle) throws IOException {

@@ -235,15 +235,14 @@ public final class Members {
             return;
         }
         LogId last = raft.lastEntry();
-        long afterIndex = epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex();
         if (epoch.getSource().equals(self) && Epochs.reaches(epoch, last)) {
             LOG.warn(
                     "group {} goes on from this node's entry {}, without its voters", replica.group(), last.getIndex());
             // By chance, so that two epochs that go on from the same log have no term in common either.
             long term = raft.storage().term() + ThreadLocalRandom.current().nextLong(TERM_GAP, 256 * TERM_GAP);
-            var _ = raft.restart(() -> folder.enterEpoch(epoch.getNumber(), afterIndex, term));
+            var _ = raft.restart(() -> folder.enterEpoch(epoch, term));
         } else if (last.getIndex() == 0 || Epochs.has(epoch, last.getTerm(), last.getIndex())) {
-            folder.enterEpoch(epoch.getNumber(), afterIndex, 0);
+            folder.enterEpoch(epoch, 0);
             if (last.getIndex() > 0) {
                 LOG.info(
                         "group {} was failed over and kept all of this node's entries, up to {}: nothing is set aside",

@@ -84,8 +84,12 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         }
         try {
             ReplicaFolder folder = open(membership);
-            // Its epoch is the higher one where a fail-over was given up, or where this topology is old.
-            if (folder.epoch() != membership.epoch().getNumber() && folder.epoch() <= membership.version()) {
+            if (folder.epoch() > membership.version()) {
+                // This topology is older than the replica, which a later one may need.
+                return;
+            }
+            // Its epoch is the higher one where a fail-over was given up.
+            if (folder.epoch() != membership.epoch().getNumber()) {
                 setAside(membership, folder);
             } else if (isInDoubt) {
                 keep(membership, "the catalog was failed over, and may have forgotten that it voted");

@@ -8,6 +8,7 @@ import io.meridian.engine.entry.Bundle;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.EpochEnd;
 import io.meridian.proto.TermEnd;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
@@ -95,10 +96,15 @@ final class EpochsTest {
     }
 
     @Test
-    void aReplicaKnowsWhereItHasLeftOnlyThoseEpochsThatItWasIn() throws Exception {
+    void aReplicaKnowsWhereThoseEpochsEndThatItsOwnComesFrom() throws Exception {
         ReplicaFolder replica = ReplicaFolder.open(folder, "test", "a", "us/0", List.of("a"));
-        replica.enterEpoch(5, 40, 0);
-        replica.enterEpoch(9, 100, 0);
+        replica.enterEpoch(
+                Epoch.newBuilder()
+                        .setNumber(9)
+                        .addEarlier(EpochEnd.newBuilder().setNumber(0).setIndex(40))
+                        .addEarlier(EpochEnd.newBuilder().setNumber(5).setIndex(100))
+                        .build(),
+                0);
 
         ReplicaFolder again = ReplicaFolder.open(folder, "test", "a", "us/0", List.of("a"));
         assertThat(again.lastIndexIn(0)).hasValue(40);

@@ -4,8 +4,10 @@ package io.meridian.router.topology;
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Change;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.EpochEnd;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.LayoutRecord;
+import io.meridian.proto.Lineage;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
@@ -29,6 +31,9 @@ import java.util.stream.IntStream;
  * <p>Each method says what is to be so, and changes nothing where it is so already. For one thread.
  */
 public final class TopologyEdit {
+    /** Of so many earlier epochs of a group it is kept where they end. */
+    private static final int EPOCHS_KEPT = 8;
+
     /** More voters make each write wait for more disks, and survive nothing that is likely. */
     private static final int VOTERS_MAX = 7;
 
@@ -411,10 +416,17 @@ public final class TopologyEdit {
 
     /** Has a group go on from one replica's log, without the voters that it has; the epoch's number is set here. */
     public void beginEpoch(GroupId id, Epoch epoch) throws RefusedException {
-        group(id)
-                .getLineageBuilder()
-                .setHasBegun(true)
-                .setEpoch(epoch.toBuilder().setNumber(version));
+        Lineage.Builder lineage = group(id).getLineageBuilder();
+        Epoch ended = lineage.getEpoch();
+        List<EpochEnd> earlier = new ArrayList<>(ended.getEarlierList());
+        earlier.add(EpochEnd.newBuilder()
+                .setNumber(ended.getNumber())
+                .setIndex(epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex())
+                .build());
+        lineage.setHasBegun(true)
+                .setEpoch(epoch.toBuilder()
+                        .setNumber(version)
+                        .addAllEarlier(earlier.subList(Math.max(0, earlier.size() - EPOCHS_KEPT), earlier.size())));
     }
 
     /** The next version, whose change is under way, in a cluster whose nodes all answer. */

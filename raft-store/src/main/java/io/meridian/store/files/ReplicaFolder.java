@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
+import io.meridian.proto.Epoch;
 import io.meridian.store.log.SegmentLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -40,10 +40,8 @@ public final class ReplicaFolder {
     private static final String SEAT = "seat";
     private static final String EPOCH = "epoch";
     private static final String FOUNDING_TERM = "founding-term";
-    /** The last epochs that the replica has entered, each as {@code number:afterIndex}. */
-    private static final String ENTERED = "entered";
-
-    private static final int EPOCHS_KEPT = 8;
+    /** Where the epochs end that the replica's comes from, each as {@code number:index}. */
+    private static final String EARLIER_EPOCHS = "earlier-epochs";
     /**
      * Stands for the first replica of a node, where this replica joined later and never learnt its name. It tells an
      * empty voter there that it is not the first.
@@ -233,37 +231,28 @@ public final class ReplicaFolder {
     /**
      * Notes that log and seat belong to an epoch of the group from now on.
      *
-     * @param afterIndex the last entry that the epoch has kept of the one before
      * @param foundingTerm the term from which this replica is to lead the epoch's beginning; 0 where another one is
      */
-    public synchronized void enterEpoch(long number, long afterIndex, long foundingTerm) throws IOException {
-        NavigableMap<Long, Long> entered = enteredEpochs().headMap(number, true);
-        entered.put(number, afterIndex);
-        String last = entered.entrySet().stream()
-                .skip(Math.max(0, entered.size() - EPOCHS_KEPT))
-                .map(one -> one.getKey() + ":" + one.getValue())
-                .collect(Collectors.joining(" "));
-        write(Map.of(EPOCH, Long.toString(number), FOUNDING_TERM, Long.toString(foundingTerm), ENTERED, last));
-        epoch = number;
+    public synchronized void enterEpoch(Epoch entered, long foundingTerm) throws IOException {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put(EPOCH, Long.toString(entered.getNumber()));
+        values.put(FOUNDING_TERM, Long.toString(foundingTerm));
+        values.put(
+                EARLIER_EPOCHS,
+                entered.getEarlierList().stream()
+                        .map(end -> end.getNumber() + ":" + end.getIndex())
+                        .collect(Collectors.joining(" ")));
+        write(values);
+        epoch = entered.getNumber();
     }
 
-    /** The entry behind which the log has left an epoch for a later one; empty where it is not known to have. */
+    /** The log's last entry of an epoch that its own comes from; empty for any other epoch. */
     public OptionalLong lastIndexIn(long earlierEpoch) {
-        NavigableMap<Long, Long> entered = enteredEpochs();
-        Map.Entry<Long, Long> next = entered.higherEntry(earlierEpoch);
-        // A lower number may also be that of a fail-over on the other side of a cut, which this log was never in.
-        boolean wasInIt = earlierEpoch == 0 || entered.containsKey(earlierEpoch);
-        return next == null || !wasInIt ? OptionalLong.empty() : OptionalLong.of(next.getValue());
-    }
-
-    private NavigableMap<Long, Long> enteredEpochs() {
-        NavigableMap<Long, Long> entered = new TreeMap<>();
-        identity.getOrDefault(ENTERED, "")
-                .lines()
-                .flatMap(line -> Stream.of(line.split(" ")))
-                .map(one -> one.split(":"))
-                .forEach(one -> entered.put(Long.parseLong(one[0]), Long.parseLong(one[1])));
-        return entered;
+        String start = earlierEpoch + ":";
+        return Stream.of(identity.getOrDefault(EARLIER_EPOCHS, "").split(" "))
+                .filter(end -> end.startsWith(start))
+                .mapToLong(end -> Long.parseLong(end.substring(start.length())))
+                .findFirst();
     }
 
     /** The number of the group's epoch that log and seat belong to. */

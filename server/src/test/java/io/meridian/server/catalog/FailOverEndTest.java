@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.keyspace.Layout;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.EpochEnd;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.TermEnd;
@@ -146,6 +147,15 @@ final class FailOverEndTest {
                 .contains("move shop");
         assertThat(FailOver.warnings(moving, List.of(moving.group(LOST)), survey, 1))
                 .isEmpty();
+    }
+
+    @Test
+    void anEpochNamesThoseThatItComesFrom() throws Exception {
+        Topology twice = ended(failedOver(ended(failedOver(SEED, FAILED_OVER)), FAILED_OVER));
+
+        assertThat(twice.group(FAILED_OVER).lineage().getEpoch().getEarlierList())
+                .extracting(EpochEnd::getNumber)
+                .containsExactly(0L, 1L);
     }
 
     @Test
