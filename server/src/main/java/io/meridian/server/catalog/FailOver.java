@@ -57,7 +57,11 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 .filter(group -> survey.leaderOf(group).isEmpty())
                 .toList();
         if (lost.isEmpty()) {
-            return noneLost(wish, isNamed, survey);
+            // Whoever watches under another run hears of the end in this way.
+            boolean wasLast = now.record().getChange().getDescription().equals(wish.description());
+            return wish.repeats(now) || (wasLast && !wish.isDryRun())
+                    ? again(wish, survey)
+                    : noneLost(wish, isNamed, survey);
         }
         try {
             TopologyEdit edit = new TopologyEdit(now);
@@ -97,10 +101,15 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
 
     /** The answer to an operator who was interrupted: until its source leads, the group looks as lost as before. */
     private static Outcome again(Changes.Wish wish, Survey survey) {
-        return wish.isDryRun()
-                ? Outcome.done("under way already: " + wish.description() + ". This would only watch it, and lose no"
-                        + " more; where it cannot end, --supersede begins anew")
-                : Changes.progress(survey);
+        String wayOut = "where it cannot end, a fail-over with --group and --supersede begins anew";
+        if (wish.isDryRun()) {
+            return Outcome.done("under way already: " + wish.description()
+                    + ". This would only watch it, and lose no more; " + wayOut);
+        }
+        Outcome progress = Changes.progress(survey);
+        return progress.state() == Outcome.State.UNDER_WAY
+                ? Outcome.underWay(progress.message() + "\n" + wayOut).at(progress.done(), progress.total())
+                : progress;
     }
 
     /** What else an operator should know before saying yes, a line each. */

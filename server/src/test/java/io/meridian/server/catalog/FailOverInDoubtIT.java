@@ -46,6 +46,16 @@ final class FailOverInDoubtIT {
                 assertThat(repeated(keeper, wish, true, false).message()).contains("only watch it");
                 assertThat(repeated(keeper, wish, false, false).message()).contains("group us/0: waits for a leader");
                 assertThat(repeated(keeper, wish, false, true).message()).contains("no node that answers has a copy");
+
+                // By --from no group is named any more, because the home is the new one.
+                Changes.Wish byRegion = new Changes.Wish(wish.description(), "3", false, true);
+                FailOver order = new FailOver(keeper, 0);
+                assertThat(order.make(byRegion, _ -> false, new RegionId("us")).message())
+                        .contains("waits for a leader", "--group and --supersede");
+                keeper.learn(
+                        TopologyEdit.completed(keeper.topology(), _ -> true).record());
+                assertThat(order.make(byRegion, _ -> false, new RegionId("us")).message())
+                        .startsWith("done: ");
             }
         }
     }
