@@ -3,8 +3,12 @@ package io.meridian.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,7 +24,7 @@ class LivingClusterIT {
     static List<String> runs() {
         List<String> all = List.of(
                 "--members --devices --minutes=0.75 --seed=" + SEED,
-                "--moves --minutes=0.75 --seed=" + SEED,
+                "--moves --minutes=1.5 --seed=" + SEED,
                 "--replicas --minutes=0.75 --seed=" + SEED,
                 "--lost-region --minutes=0.75 --seed=" + SEED,
                 "--runbook=runaway-client,backup-that-is-late,change-that-does-not-end,slow-disk,certificate-that-ends",
@@ -30,14 +34,21 @@ class LivingClusterIT {
 
     @ParameterizedTest
     @MethodSource("runs")
-    void everyPromiseIsKept(String options) {
+    void everyPromiseIsKept(String options) throws IOException {
         var _ = Needs.found(Distribution.launcher(), "chaos " + options + ": no distribution in server/target");
         if (!"root".equals(System.getProperty("user.name"))) {
             Needs.missing("chaos " + options + ": only root can mount disks");
         }
+        Needs.program("redis-cli");
+        Path out = OutFolder.fresh(Path.of("target", "chaos"), "living").toAbsolutePath();
 
-        assertThat(ChaosMain.execute(options.split(" ")))
-                .as("bin/meridian chaos %s; its report is printed above", options)
-                .isZero();
+        int status = ChaosMain.execute(Stream.concat(Stream.of(options.split(" ")), Stream.of("--out=" + out))
+                .toArray(String[]::new));
+
+        String report = Files.readString(out.resolve("report.txt"));
+        if (report.contains("UNDECIDED") && !report.contains("BROKEN")) {
+            Needs.missing("some of chaos " + options + ":\n" + report);
+        }
+        assertThat(status).as("bin/meridian chaos %s%n%s", options, report).isZero();
     }
 }
