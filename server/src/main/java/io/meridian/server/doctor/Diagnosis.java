@@ -120,7 +120,8 @@ final class Diagnosis {
                 "node-silent",
                 why,
                 "Start the node, or mend the way to its peer port. If its disk is lost, start it with an empty data"
-                        + " directory, and run 'meridian admin replace-node'.");
+                        + " directory, and run 'meridian admin replace-node'. If it is gone for good, see"
+                        + " docs/operations.md#a-lost-node.");
     }
 
     private static Optional<Finding> ofVoters(Checkups checkups, Group group, boolean hasLeader) {
