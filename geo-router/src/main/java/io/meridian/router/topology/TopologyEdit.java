@@ -418,10 +418,15 @@ public final class TopologyEdit {
     public void beginEpoch(GroupId id, Epoch epoch) throws RefusedException {
         Lineage.Builder lineage = group(id).getLineageBuilder();
         Epoch ended = lineage.getEpoch();
-        List<EpochEnd> earlier = new ArrayList<>(ended.getEarlierList());
+        long kept = epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex();
+        List<EpochEnd> earlier = new ArrayList<>();
+        // This source may not even have all that the last one had begun with.
+        for (EpochEnd end : ended.getEarlierList()) {
+            earlier.add(end.toBuilder().setIndex(Math.min(end.getIndex(), kept)).build());
+        }
         earlier.add(EpochEnd.newBuilder()
                 .setNumber(ended.getNumber())
-                .setIndex(epoch.getTermsCount() == 0 ? 0 : epoch.getTerms(0).getIndex())
+                .setIndex(kept)
                 .build());
         lineage.setHasBegun(true)
                 .setEpoch(epoch.toBuilder()

@@ -151,11 +151,21 @@ final class FailOverEndTest {
 
     @Test
     void anEpochNamesThoseThatItComesFrom() throws Exception {
-        Topology twice = ended(failedOver(ended(failedOver(SEED, FAILED_OVER)), FAILED_OVER));
+        Topology now = SEED;
+        // The third source lacks some of what the second has begun with.
+        for (long index : List.of(40, 100, 90)) {
+            TopologyEdit edit = new TopologyEdit(now);
+            edit.beginEpoch(
+                    FAILED_OVER,
+                    Epoch.newBuilder()
+                            .addTerms(TermEnd.newBuilder().setIndex(index))
+                            .build());
+            now = edit.ordered("fail over", "", _ -> false);
+        }
 
-        assertThat(twice.group(FAILED_OVER).lineage().getEpoch().getEarlierList())
-                .extracting(EpochEnd::getNumber)
-                .containsExactly(0L, 1L);
+        assertThat(now.group(FAILED_OVER).lineage().getEpoch().getEarlierList())
+                .map((EpochEnd end) -> end.getNumber() + ":" + end.getIndex())
+                .containsExactly("0:40", "1:90", "2:90");
     }
 
     @Test
