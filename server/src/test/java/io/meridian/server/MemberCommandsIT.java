@@ -99,6 +99,9 @@ final class MemberCommandsIT {
             Ended yes = script.run(Map.of(), "yes\n", atTerminal);
             assertThat(yes.output()).contains("begins to fail", "done: fail the groups of ap over to us");
             assertThat(yes.status()).isZero();
+            assertThat(done(cluster, order + " --accept-loss"))
+                    .as("given again")
+                    .contains("done: fail");
             try (Client client = cluster.client("us-1")) {
                 assertThat(client.run("SET k v")).isEqualTo("OK");
             }

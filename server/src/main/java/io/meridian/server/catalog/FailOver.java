@@ -58,8 +58,11 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
                 .toList();
         if (lost.isEmpty()) {
             // Whoever watches under another run hears of the end in this way.
-            boolean wasLast = now.record().getChange().getDescription().equals(wish.description());
-            return wish.repeats(now) || (wasLast && !wish.isDryRun())
+            boolean isDone = now.record().getChange().getDescription().equals(wish.description())
+                    && now.groups().stream()
+                            .filter(group -> group.home().equals(to))
+                            .allMatch(group -> survey.leaderOf(group).isPresent());
+            return wish.repeats(now) || (isDone && !wish.isDryRun())
                     ? again(wish, survey)
                     : noneLost(wish, isNamed, survey);
         }
@@ -101,7 +104,7 @@ record FailOver(CatalogKeeper keeper, long silenceMillis) {
 
     /** The answer to an operator who was interrupted: until its source leads, the group looks as lost as before. */
     private static Outcome again(Changes.Wish wish, Survey survey) {
-        String wayOut = "where it cannot end, a fail-over with --group and --supersede begins anew";
+        String wayOut = "where a group gets no leader, a fail-over with --group and --supersede begins anew";
         if (wish.isDryRun()) {
             return Outcome.done("under way already: " + wish.description()
                     + ". This would only watch it, and lose no more; " + wayOut);

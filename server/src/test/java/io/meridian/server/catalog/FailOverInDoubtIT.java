@@ -55,7 +55,7 @@ final class FailOverInDoubtIT {
                 keeper.learn(
                         TopologyEdit.completed(keeper.topology(), _ -> true).record());
                 assertThat(order.make(byRegion, _ -> false, new RegionId("us")).message())
-                        .startsWith("done: ");
+                        .startsWith("the group without a leader is us/0");
             }
         }
     }
