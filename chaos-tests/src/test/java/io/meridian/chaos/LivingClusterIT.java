@@ -46,9 +46,7 @@ class LivingClusterIT {
                 .toArray(String[]::new));
 
         String report = Files.readString(out.resolve("report.txt"));
-        if (report.contains("UNDECIDED") && !report.contains("BROKEN")) {
-            Needs.missing("some of chaos " + options + ":\n" + report);
-        }
+        // An undecided check fails too: it may mean that the cluster has stalled.
         assertThat(status).as("bin/meridian chaos %s%n%s", options, report).isZero();
     }
 }
