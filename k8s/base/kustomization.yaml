@@ -20,4 +20,4 @@ labels:
     includeTemplates: true
 images:
   - name: meridian
-    newTag: 0.2.0
+    newTag: 0.3.0

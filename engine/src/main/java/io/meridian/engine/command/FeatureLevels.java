@@ -19,10 +19,14 @@ public record FeatureLevels(List<String> versions) {
     /** The level of version 0.2.0. Entries below it replay as version 0.1.0 applied them. */
     public static final int LEVEL_2 = 2;
 
+    /** The level of version 0.3.0, which creates and deletes databases at run time. */
+    public static final int LEVEL_3 = 3;
+
     /** One line per level; a line never changes after its release. */
     public static final FeatureLevels KNOWN = new FeatureLevels(List.of( //
             "0.1.0", //
-            "0.2.0"));
+            "0.2.0", //
+            "0.3.0"));
 
     public FeatureLevels {
         versions = List.copyOf(versions);

@@ -84,7 +84,8 @@ final class GroupFeatureLevelTest {
         try (StoreCluster cluster = mixed("a")) {
             cluster.lead("a");
             for (String line : List.of("PUT k v", "GETSET k v LOUD")) {
-                Result refused = new Result.Failed(CommandBatch.Outcome.NOT_APPLIED, "needs group level 3");
+                Result refused =
+                        new Result.Failed(CommandBatch.Outcome.NOT_APPLIED, "needs group level " + NextVersion.LEVEL);
                 eventually(
                         line + " is refused",
                         () -> TestClient.get(new TestClient(NextVersion.TABLE).send(cluster.leader(), line))
@@ -152,7 +153,7 @@ final class GroupFeatureLevelTest {
 
             assertThatThrownBy(() -> cluster.start("c"))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageEndingWith("has groups at level 3, and this version of Meridian knows level 2:"
+                    .hasMessageEndingWith("has groups at level 4, and this version of Meridian knows level 3:"
                             + " start 99.1.0 or newer");
 
             upgradeStopped(cluster, "c");
@@ -212,7 +213,7 @@ final class GroupFeatureLevelTest {
                     () -> cluster.replica("c").status().problem().isPresent());
             assertThat(cluster.replica("c").status().problem().orElseThrow())
                     .endsWith(
-                            "could not be applied: the group is at level 3, and this version of Meridian knows level 2:"
+                            "could not be applied: the group is at level 4, and this version of Meridian knows level 3:"
                                     + " start 99.1.0 or newer");
             TestClient client = new TestClient(NextVersion.TABLE);
             assertThat(client.run(cluster, "PUT k v").replies()).containsExactly(Reply.OK);
