@@ -26,6 +26,7 @@
     <module>resp-frontend</module>
     <module>rest-frontend</module>
     <module>control</module>
+    <module>management</module>
     <module>server</module>
     <module>chaos-tests</module>
     <module>bench</module>

@@ -287,6 +287,11 @@ public final class Router {
         return context.host();
     }
 
+    /** The databases that this node serves. */
+    public Catalog catalog() {
+        return credentials.catalog();
+    }
+
     public Credentials credentials() {
         return credentials;
     }

@@ -1,23 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
- * The configured databases and users of a cluster, and their access tokens.
+ * The databases that this node serves: the configured ones, and the active managed ones.
  *
- * <p>Immutable. An access token belongs to exactly one user of one database, so the token alone identifies a client.
+ * <p>An access token belongs to exactly one user of one database, so the token alone identifies a client. Thread-safe;
+ * lookups take no lock.
  */
 public final class Catalog {
-    private final SequencedMap<String, Database> databases = new LinkedHashMap<>();
-    private final Map<Integer, Database> byId = new HashMap<>();
-    private final Map<AccessToken, Login> logins = new HashMap<>();
-    private final Optional<Database> anonymous;
+    private final List<Database> configured;
+    private final Optional<String> anonymous;
+    private final Map<Integer, Database> byId = new ConcurrentSkipListMap<>();
+    private final Map<String, Database> byName = new ConcurrentHashMap<>();
+    private final Map<AccessToken, Login> logins = new ConcurrentHashMap<>();
+    private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
 
     /** The identity of a client: a user of a database. */
     public record Login(Database database, User user) {
@@ -32,36 +38,109 @@ public final class Catalog {
         }
     }
 
+    /** A change of one database: {@code before} is empty if it was added, and {@code after} if it was removed. */
+    public record Change(int id, Optional<Database> before, Optional<Database> after) {}
+
     /**
      * Throws IllegalArgumentException for a duplicate name, id or access token, or an unknown anonymous database.
      *
      * @param anonymous the database that unauthenticated connections use, with all permissions; empty for none
      */
-    public Catalog(List<Database> databases, Optional<String> anonymous) {
-        for (Database database : databases) {
-            if (this.databases.putIfAbsent(database.name(), database) != null) {
-                throw new IllegalArgumentException("database " + database.name() + " occurs twice");
-            }
-            if (byId.putIfAbsent(database.id(), database) != null) {
+    public Catalog(List<Database> configured, Optional<String> anonymous) {
+        for (Database database : configured) {
+            if (byId.containsKey(database.id())) {
                 throw new IllegalArgumentException("database id " + database.id() + " occurs twice");
             }
-            for (User user : database.users()) {
-                if (logins.putIfAbsent(user.token(), new Login(database, user)) != null) {
-                    throw new IllegalArgumentException(
-                            "the access token of user " + user.name() + " of " + database.name() + " occurs twice");
-                }
-            }
+            checkUnique(database);
+            index(database);
         }
-        this.anonymous = anonymous.map(
-                name -> find(name).orElseThrow(() -> new IllegalArgumentException("there is no database " + name)));
+        if (anonymous.isPresent() && !byName.containsKey(anonymous.get())) {
+            throw new IllegalArgumentException("there is no database " + anonymous.get());
+        }
+        this.configured = List.copyOf(configured);
+        this.anonymous = anonymous;
     }
 
+    /** Registers a listener. It is called after each change, one change at a time, and must not block. */
+    public void onChange(Consumer<Change> listener) {
+        listeners.add(listener);
+    }
+
+    /** Adds a database, or replaces the one with its id. Throws if another database has its name or a token. */
+    public synchronized void put(Database database) {
+        Database before = byId.get(database.id());
+        if (database.equals(before)) {
+            return;
+        }
+        checkUnique(database);
+        index(database);
+        if (before != null) {
+            unindex(before);
+        }
+        publish(new Change(database.id(), Optional.ofNullable(before), Optional.of(database)));
+    }
+
+    /** Removes a database, if the catalog has it. */
+    public synchronized void remove(int id) {
+        Database before = byId.remove(id);
+        if (before != null) {
+            unindex(before);
+            publish(new Change(id, Optional.of(before), Optional.empty()));
+        }
+    }
+
+    private void checkUnique(Database database) {
+        if (byName.getOrDefault(database.name(), database).id() != database.id()) {
+            throw new IllegalArgumentException("database " + database.name() + " occurs twice");
+        }
+        List<AccessToken> own = database.users().stream().map(User::token).toList();
+        for (User user : database.users()) {
+            Login other = logins.get(user.token());
+            if (own.indexOf(user.token()) != own.lastIndexOf(user.token())
+                    || (other != null && other.database().id() != database.id())) {
+                throw new IllegalArgumentException(
+                        "the access token of user " + user.name() + " of " + database.name() + " occurs twice");
+            }
+        }
+    }
+
+    /** The id comes first, so that a database that is found by a token can also be found by its id. */
+    private void index(Database database) {
+        byId.put(database.id(), database);
+        byName.put(database.name(), database);
+        database.users().forEach(user -> logins.put(user.token(), new Login(database, user)));
+    }
+
+    /** Removes the name and the tokens that still lead to this version of a database. */
+    private void unindex(Database old) {
+        byName.remove(old.name(), old);
+        old.users().forEach(user -> logins.remove(user.token(), new Login(old, user)));
+    }
+
+    private void publish(Change change) {
+        listeners.forEach(listener -> listener.accept(change));
+    }
+
+    /**
+     * A copy of all databases: the configured ones in the order of the file, then the others by id. There may be tens
+     * of thousands, so periodic work must not call this.
+     */
     public List<Database> databases() {
-        return List.copyOf(databases.values());
+        Map<Integer, Database> others = new LinkedHashMap<>(byId);
+        List<Database> all = new ArrayList<>();
+        configured.forEach(
+                database -> Optional.ofNullable(others.remove(database.id())).ifPresent(all::add));
+        all.addAll(others.values());
+        return List.copyOf(all);
+    }
+
+    /** The databases as the configuration file has them, even if they have been adopted since. */
+    public List<Database> configured() {
+        return configured;
     }
 
     public Optional<Database> find(String name) {
-        return Optional.ofNullable(databases.get(name));
+        return Optional.ofNullable(byName.get(name));
     }
 
     public Optional<Database> find(int id) {
@@ -70,7 +149,7 @@ public final class Catalog {
 
     /** The database of unauthenticated connections; empty if they must authenticate. */
     public Optional<Database> anonymous() {
-        return anonymous;
+        return anonymous.flatMap(this::find);
     }
 
     /** Whether any user has an access token. */
@@ -90,6 +169,6 @@ public final class Catalog {
 
     @Override
     public String toString() {
-        return "Catalog" + databases.values();
+        return "Catalog" + byId.values();
     }
 }

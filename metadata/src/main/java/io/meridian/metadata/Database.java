@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.placement.Layout;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.LimitsRecord;
+import io.meridian.proto.UserRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A named keyspace with its own users and placement.
+ * A named keyspace with its own users and placement. It is either configured in the nodes' files, or managed at run
+ * time through its {@link DatabaseRecord}.
  *
- * <p>The id, from 0 to 65535, identifies the database in logs, snapshots and session tokens, and must never change. The
- * name is for people, and must not change either, because there is no rename operation.
+ * <p>The id identifies the database in logs, snapshots and session tokens. Neither it nor the name ever changes.
  *
  * @param resp the default consistency over RESP, unless the request, connection or user sets one
  * @param rest the default consistency over REST, for requests without a session token
  * @param maxMemory the limit in bytes for its keys and values; empty for the nodes' limit
  * @param maxMemoryPolicy its eviction policy; empty for the nodes' policy
  * @param quota the limits for its clients
+ * @param sleepAfter how long it must be idle before it leaves memory, or zero for never; empty for the default
+ * @param record empty for a configured database
  */
 public record Database(
         String name,
@@ -27,15 +34,95 @@ public record Database(
         Optional<Long> maxMemory,
         Optional<EvictionPolicy> maxMemoryPolicy,
         Quota quota,
-        List<User> users) {
-    public static final int ID_MAX = 65_535;
+        List<User> users,
+        AccessPolicy access,
+        TimeLimits time,
+        Optional<Duration> sleepAfter,
+        Optional<DatabaseRecord> record) {
+    /** The highest id of a configured database. Databases that are created at run time have higher ones. */
+    public static final int CONFIGURED_ID_MAX = 65_535;
 
     public Database {
         Names.require(name);
-        if (id < 0 || id > ID_MAX) {
-            throw new IllegalArgumentException("a database's id is from 0 to " + ID_MAX + ", not " + id);
+        int idMax = record.isPresent() ? DatabaseMap.IDS_MAX - 1 : CONFIGURED_ID_MAX;
+        if (id < 0 || id > idMax) {
+            throw new IllegalArgumentException("a database's id is from 0 to " + idMax + ", not " + id);
         }
         users = List.copyOf(users);
+    }
+
+    /** Creates a configured database with the default access policy, time limits and idle time. */
+    public Database(
+            String name,
+            int id,
+            Placement placement,
+            Consistency resp,
+            Consistency rest,
+            Optional<Long> maxMemory,
+            Optional<EvictionPolicy> maxMemoryPolicy,
+            Quota quota,
+            List<User> users) {
+        this(
+                name,
+                id,
+                placement,
+                resp,
+                rest,
+                maxMemory,
+                maxMemoryPolicy,
+                quota,
+                users,
+                AccessPolicy.OPEN,
+                TimeLimits.NONE,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Parses the record of a managed database; throws IllegalArgumentException if it is invalid. */
+    public static Database of(DatabaseRecord record) {
+        LimitsRecord limits = record.getLimits();
+        String policy = record.getEvictionPolicy();
+        return new Database(
+                record.getName(),
+                record.getId(),
+                new Placement(GroupId.parse(record.getFirstGroup())),
+                Consistency.parse(record.getRespConsistency()),
+                Consistency.parse(record.getRestConsistency()),
+                ifSet(limits.hasMemoryBytes(), limits.getMemoryBytes()),
+                Optional.of(policy.isEmpty() ? EvictionPolicy.NOEVICTION : EvictionPolicy.of(policy)),
+                new Quota(
+                        ifSet(limits.hasCommandsPerSecond(), limits.getCommandsPerSecond()),
+                        ifSet(limits.hasCommandsPerDay(), limits.getCommandsPerDay()),
+                        ifSet(limits.hasConnections(), limits.getConnections()),
+                        ifSet(limits.hasRequestBytes(), limits.getRequestBytes()),
+                        ifSet(limits.hasReplyBytes(), limits.getReplyBytes())),
+                record.getUsersList().stream().map(Database::userOf).toList(),
+                AccessPolicy.of(record),
+                TimeLimits.of(limits),
+                ifSet(limits.hasSleepAfterMillis(), Duration.ofMillis(limits.getSleepAfterMillis())),
+                Optional.of(record));
+    }
+
+    private static User userOf(UserRecord user) {
+        return new User(
+                user.getName(),
+                new AccessToken(user.getTokenSha256()),
+                user.getReadOnly(),
+                ifSet(!user.getConsistency().isEmpty(), user.getConsistency()).map(Consistency::parse));
+    }
+
+    static <T> Optional<T> ifSet(boolean isSet, T value) {
+        return isSet ? Optional.of(value) : Optional.empty();
+    }
+
+    /** Whether it has a record: it was created at run time, or adopted from the configuration. */
+    public boolean isManaged() {
+        return record.isPresent();
+    }
+
+    /** Whether it was created at run time. An adopted database keeps the behaviour of a configured one. */
+    public boolean isCreated() {
+        return id > CONFIGURED_ID_MAX;
     }
 
     public RegionId home() {

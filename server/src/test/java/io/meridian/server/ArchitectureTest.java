@@ -69,6 +69,8 @@ final class ArchitectureTest {
             control.common control.operation control.doctor control.identity control.controller control.migration
             control.move control.replay control.backup
 
+            management
+
             server.config server.log server.tls server.metrics server.trace server.audit server.admin server.info
             server.node server.cli server.demo server
             """;

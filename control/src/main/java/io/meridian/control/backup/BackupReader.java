@@ -109,7 +109,7 @@ public final class BackupReader implements AutoCloseable {
             // This group's state is released before the next one is loaded.
             Row row = requireIntact(group, recover(group, selection), moved);
             if (selection.isOfAllGroups()) {
-                for (Database database : config.catalog().databases()) {
+                for (Database database : config.databases().all()) {
                     var _ = moved.requireComplete(database, group);
                 }
             }
@@ -179,7 +179,7 @@ public final class BackupReader implements AutoCloseable {
     }
 
     private boolean isFirstOfDatabase(GroupId group) {
-        return config.catalog().databases().stream()
+        return config.databases().all().stream()
                 .anyMatch(database -> database.placement().group().equals(group));
     }
 
@@ -359,7 +359,7 @@ public final class BackupReader implements AutoCloseable {
         if (state.size() > 0 || config.topology().nodesOf(group.home()).isEmpty()) {
             return false;
         }
-        return config.catalog().databases().stream().noneMatch(database -> {
+        return config.databases().all().stream().noneMatch(database -> {
             KeyOwnership ownership = state.ownerships().get(database.id());
             return ownership == null
                     ? database.placement().group().equals(group)
@@ -386,7 +386,7 @@ public final class BackupReader implements AutoCloseable {
             for (Map.Entry<Integer, String> saved : recovered.databases().entrySet()) {
                 int id = saved.getKey();
                 KeyOwnership ownership = state.ownerships().get(id);
-                Optional<Database> here = config.catalog()
+                Optional<Database> here = config.databases()
                         .find(id)
                         .filter(database -> ownership != null
                                 || database.placement().group().equals(own));

@@ -135,7 +135,7 @@ public final class Backups implements AutoCloseable {
     private GroupBackups createWithMetrics(Replica replica) {
         String group = replica.group();
         Map<Integer, String> databases =
-                config.catalog().databases().stream().collect(Collectors.toMap(Database::id, Database::name));
+                config.databases().all().stream().collect(Collectors.toMap(Database::id, Database::name));
         GroupBackups backups =
                 new GroupBackups(filesOf(group), policy, databases, () -> removedFor(group), () -> originOf(replica));
         Map<String, String> labels = Map.of("group", group);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.common;
 
-import io.meridian.metadata.Catalog;
+import io.meridian.metadata.ConfiguredDatabases;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
@@ -13,14 +13,14 @@ import java.time.Duration;
  *
  * @param data the node's data directory
  * @param topology the seed topology from the configuration file; the running cluster may have a different one
- * @param catalog the configured databases and their users
+ * @param databases the configured databases and their users
  * @param isTlsOnlyPeerAuth whether peers authenticate by certificate alone, without a peer secret
  */
 public record ControlConfig(
         NodeId node,
         Path data,
         Topology topology,
-        Catalog catalog,
+        ConfiguredDatabases databases,
         JoinSettings join,
         Duration electionTimeout,
         boolean isTlsOnlyPeerAuth) {

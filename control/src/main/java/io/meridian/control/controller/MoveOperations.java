@@ -62,7 +62,7 @@ public final class MoveOperations {
         return Outcome.done(now.move()
                         .map(move -> "in progress: " + move.getDescription())
                         .orElse(""))
-                .with(table(now, config.catalog().databases()));
+                .with(table(now, config.databases().all()));
     }
 
     /** Lists each database's keys in the local replicas, including keys that are moving in or out. */
@@ -71,7 +71,7 @@ public final class MoveOperations {
         List<Replica> replicas = store.replicas().stream()
                 .sorted(Comparator.comparing(Replica::group))
                 .toList();
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             Layout first = Layout.first(database.placement().group().toString());
             for (Replica replica : replicas) {
                 String group = replica.group();
@@ -141,7 +141,7 @@ public final class MoveOperations {
 
     /** @param prefix empty for the keys without a placed prefix */
     private Outcome move(Operation.Request request, String prefix) {
-        Database database = database(config.catalog(), request.required("name"));
+        Database database = database(config.databases().newCatalog(), request.required("name"));
         String to = request.required("to");
         int pauseMillis = pauseMillis(request);
         ChangeKey key = prefix.isEmpty()
@@ -255,7 +255,7 @@ public final class MoveOperations {
                                         .setIsCancelled(true)
                                         .setDescription(key.description())
                                         .build()))),
-                config.catalog().databases());
+                config.databases().all());
     }
 
     /** Adds the mover's progress to an outcome, or the databases' final locations once the move is done. */

@@ -198,7 +198,7 @@ public final class TopologyOperations {
      * node's configuration lacks. First records in the edit any moves that only the groups know of, as after a restore.
      */
     private Function<Group, Optional<String>> contents(TopologyEdit edit, ReplicaReports replicaReports) {
-        List<Database> databases = config.catalog().databases();
+        List<Database> databases = config.databases().all();
         databases.forEach(database -> edit.recordLayout(database, layouts.now(database.id())));
         Topology now = edit.now();
         return group -> {
@@ -286,7 +286,7 @@ public final class TopologyOperations {
         ChangeKind kind = named.isRegion() ? ChangeKind.FAILOVER_REGION : ChangeKind.FAILOVER_GROUP;
         return new Failover(
                         loader,
-                        config.catalog().databases(),
+                        config.databases().all(),
                         SILENT_TIMEOUTS * config.electionTimeout().toMillis())
                 .make(changeRequest(request, kind.of(named.name(), to)), named.groups(), to);
     }

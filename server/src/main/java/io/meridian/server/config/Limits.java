@@ -19,6 +19,8 @@ public record Limits(
     /** The largest command that fits into a message between nodes: a 64 MiB value plus the other arguments. */
     public static final int COMMAND_BYTES_MAX = 70 << 20;
 
+    static final String COMMAND_BYTES_MAX_TEXT = (COMMAND_BYTES_MAX >> 20) + "MiB";
+
     private static final long WAITING_BYTES_MAX = 96L << 20;
 
     /** Heap needed per transaction byte: transactions of several clients are queued, encoded and forwarded at once. */

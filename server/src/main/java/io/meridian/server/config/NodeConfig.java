@@ -5,7 +5,7 @@ import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.common.ControlConfig;
 import io.meridian.control.common.JoinSettings;
 import io.meridian.metadata.AccessToken;
-import io.meridian.metadata.Catalog;
+import io.meridian.metadata.ConfiguredDatabases;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
@@ -34,7 +34,7 @@ public record NodeConfig(
         Map<NodeId, HostPort> respAddresses,
         Map<RegionId, NodeId> leaders,
         JoinSettings join,
-        Catalog catalog,
+        ConfiguredDatabases databases,
         Limits limits,
         Timeouts timeouts,
         RaftSettings raft,
@@ -67,7 +67,7 @@ public record NodeConfig(
     public ControlConfig control() {
         boolean isTlsOnly =
                 peerSecret.isEmpty() && tls.filter(TlsSettings::betweenNodes).isPresent();
-        return new ControlConfig(node, data, topology, catalog, join, raft.election(), isTlsOnly);
+        return new ControlConfig(node, data, topology, databases, join, raft.election(), isTlsOnly);
     }
 
     public RegionId region() {

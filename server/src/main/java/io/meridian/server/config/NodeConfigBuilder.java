@@ -2,7 +2,7 @@
 package io.meridian.server.config;
 
 import io.meridian.control.common.JoinSettings;
-import io.meridian.metadata.Catalog;
+import io.meridian.metadata.ConfiguredDatabases;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
@@ -50,8 +50,8 @@ final class NodeConfigBuilder {
             report("databases", "has no database: expected at least one");
         }
         for (String database : values.keysUnder("databases")) {
-            if (!values.has(Settings.DATABASE_HOME, database)) {
-                report("databases." + database, "has no 'home': " + Settings.DATABASE_HOME.doc());
+            if (!values.has(DatabaseSettings.HOME, database)) {
+                report("databases." + database, "has no 'home': " + DatabaseSettings.HOME.doc());
             }
         }
         tokens.findMissing();
@@ -328,21 +328,21 @@ final class NodeConfigBuilder {
         Optional<String> anonymous = values.find(Settings.ANONYMOUS_DATABASE);
         Map<Integer, String> databaseOfId = new HashMap<>();
         for (String database : databases) {
-            String home = values.get(Settings.DATABASE_HOME, database);
+            String home = values.get(DatabaseSettings.HOME, database);
             if (!regions.contains(home)) {
                 report(
-                        Settings.DATABASE_HOME.at(database),
+                        DatabaseSettings.HOME.at(database),
                         "'" + home + "' is not one of the regions" + Suggestion.nearest(home, regions));
             }
-            if (values.find(Settings.DATABASE_GROUP, database).orElse(0) >= groupsOf(home)) {
+            if (values.find(DatabaseSettings.GROUP, database).orElse(0) >= groupsOf(home)) {
                 report(
-                        Settings.DATABASE_GROUP.at(database),
+                        DatabaseSettings.GROUP.at(database),
                         "must be below " + groupsOf(home) + ", the initial number of groups of region '" + home + "'");
             }
             String other = databaseOfId.putIfAbsent(idOf(database), database);
             if (other != null) {
                 report(
-                        Settings.DATABASE_ID.at(database),
+                        DatabaseSettings.ID.at(database),
                         "is " + idOf(database) + ", the same as the id of '" + other + "': give each its own id");
             }
             if (usersOf(database).isEmpty() && !anonymous.equals(Optional.of(database))) {
@@ -398,7 +398,7 @@ final class NodeConfigBuilder {
                         values.get(Settings.JOIN_AFTER_LOST_DISK),
                         values.get(Settings.JOIN_ACCEPT),
                         values.get(Settings.INITIAL_CLUSTER_STATE)),
-                new Catalog(
+                new ConfiguredDatabases(
                         values.keysUnder("databases").stream()
                                 .map(name -> database(name, seeding))
                                 .toList(),
@@ -471,23 +471,23 @@ final class NodeConfigBuilder {
             users.add(new User(
                     user,
                     tokens.ofUser(name, user),
-                    values.get(Settings.USER_READ_ONLY, name, user),
-                    values.find(Settings.USER_CONSISTENCY, name, user)));
+                    values.get(DatabaseSettings.USER_READ_ONLY, name, user),
+                    values.find(DatabaseSettings.USER_CONSISTENCY, name, user)));
         }
         return new Database(
                 name,
                 idOf(name),
                 new Placement(seeding.firstGroup(homeOf(name), idOf(name))),
-                values.get(Settings.DATABASE_RESP, name),
-                values.get(Settings.DATABASE_REST, name),
-                values.find(Settings.DATABASE_MAXMEMORY, name),
-                values.find(Settings.DATABASE_POLICY, name),
+                values.get(DatabaseSettings.RESP, name),
+                values.get(DatabaseSettings.REST, name),
+                values.find(DatabaseSettings.MAXMEMORY, name),
+                values.find(DatabaseSettings.POLICY, name),
                 new Quota(
-                        values.find(Settings.DATABASE_COMMANDS, name),
-                        values.find(Settings.DATABASE_DAY, name),
-                        values.find(Settings.DATABASE_CONNECTIONS, name),
-                        values.find(Settings.DATABASE_REQUEST_BYTES, name),
-                        values.find(Settings.DATABASE_REPLY_BYTES, name)),
+                        values.find(DatabaseSettings.COMMANDS, name),
+                        values.find(DatabaseSettings.DAY, name),
+                        values.find(DatabaseSettings.CONNECTIONS, name),
+                        values.find(DatabaseSettings.REQUEST_BYTES, name),
+                        values.find(DatabaseSettings.REPLY_BYTES, name)),
                 users);
     }
 
@@ -498,7 +498,7 @@ final class NodeConfigBuilder {
         }
         Map<Integer, GroupId> named = new HashMap<>();
         for (String database : values.keysUnder("databases")) {
-            values.find(Settings.DATABASE_GROUP, database)
+            values.find(DatabaseSettings.GROUP, database)
                     .ifPresent(number -> named.put(idOf(database), new GroupId(homeOf(database), number)));
         }
         return new Seeding(groups, named);
@@ -509,11 +509,11 @@ final class NodeConfigBuilder {
     }
 
     private RegionId homeOf(String database) {
-        return new RegionId(values.get(Settings.DATABASE_HOME, database));
+        return new RegionId(values.get(DatabaseSettings.HOME, database));
     }
 
     private int idOf(String database) {
-        return values.find(Settings.DATABASE_ID, database)
+        return values.find(DatabaseSettings.ID, database)
                 .orElseGet(() -> values.keysUnder("databases").indexOf(database));
     }
 

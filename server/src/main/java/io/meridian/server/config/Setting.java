@@ -57,4 +57,16 @@ record Setting<T>(
         }
         return path;
     }
+
+    static <T> Setting<T> required(String name, SettingType<T> type, String doc) {
+        return new Setting<>(name, type, Optional.empty(), true, Optional.empty(), doc);
+    }
+
+    static <T> Setting<T> optional(String name, SettingType<T> type, String doc) {
+        return new Setting<>(name, type, Optional.empty(), false, Optional.empty(), doc);
+    }
+
+    static <T> Setting<T> withDefault(String name, SettingType<T> type, String defaultValue, String doc) {
+        return new Setting<>(name, type, Optional.of(defaultValue), false, Optional.empty(), doc);
+    }
 }

@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import static io.meridian.server.config.Setting.optional;
+import static io.meridian.server.config.Setting.required;
+import static io.meridian.server.config.Setting.withDefault;
+
 import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.common.InitialClusterState;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
-import io.meridian.metadata.Consistency;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Seeding;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The table of all settings; docs/configuration.md is generated from it. */
 final class Settings {
-    private static final String COMMAND_BYTES_MAX = (Limits.COMMAND_BYTES_MAX >> 20) + "MiB";
 
     static final Setting<String> CLUSTER =
             required("cluster", SettingType.NAME, "The cluster's name. Nodes of different clusters reject each other.");
@@ -162,99 +163,6 @@ final class Settings {
                     + "as `admin replace-node` would. A volume that fails to mount once then causes a full "
                     + "resync.");
 
-    static final Setting<Integer> DATABASE_ID = optional(
-            "databases.<database>.id",
-            SettingType.count(0, Database.ID_MAX),
-            "The number that identifies the database in logs and snapshots. Must be the same on all "
-                    + "nodes and never change. Defaults to its position under `databases`, from 0; in that "
-                    + "case add new databases only at the end.");
-    static final Setting<String> DATABASE_HOME = required(
-            "databases.<database>.home",
-            SettingType.NAME,
-            "The home region: its nodes accept the writes, and all other regions serve reads from " + "replicas.");
-    static final Setting<Integer> DATABASE_GROUP = optional(
-            "databases.<database>.group",
-            SettingType.count(0, Seeding.GROUPS_MAX - 1),
-            "The number of its initial group, among the initial groups of its home region. Only for "
-                    + "the databases of a new cluster; must be the same on all nodes and never change. "
-                    + "Defaults to its id modulo the region's `groups`.");
-    static final Setting<Consistency> DATABASE_RESP = withDefault(
-            "databases.<database>.consistency.resp",
-            SettingType.LEVEL,
-            "session",
-            "The default read consistency for Redis clients.");
-    static final Setting<Consistency> DATABASE_REST = withDefault(
-            "databases.<database>.consistency.rest",
-            SettingType.LEVEL,
-            "eventual",
-            "The default read consistency for HTTP requests without a session token.");
-    static final Setting<Long> DATABASE_MAXMEMORY = optional(
-            "databases.<database>.maxmemory",
-            SettingType.bytes("1MiB", "64TiB"),
-            "The memory limit for this database's keys and values. If unset, only `limits.maxmemory` "
-                    + "applies. Use the same value on all nodes.");
-    static final Setting<EvictionPolicy> DATABASE_POLICY = optional(
-            "databases.<database>.maxmemory-policy",
-            SettingType.oneOf(EvictionPolicy.class),
-            "The eviction policy of this database, as in Redis. Defaults to " + "`limits.maxmemory-policy`.");
-    static final Setting<Integer> DATABASE_COMMANDS = optional(
-            "databases.<database>.commands-per-second",
-            SettingType.count(1, 100_000_000),
-            "The rate limit for all clients of this database together, per node, with a burst of one "
-                    + "second's worth. Further commands are delayed by up to a second, and refused if they "
-                    + "would wait longer. The commands of one pipeline or transaction are throttled one by "
-                    + "one, however long that takes; they are refused only if other clients have used up the "
-                    + "next second. If unset, there is no limit.");
-    static final Setting<Long> DATABASE_DAY = optional(
-            "databases.<database>.commands-per-day",
-            SettingType.longCount(1, 1_000_000_000_000L),
-            "The daily (UTC) command quota for this database, over all nodes; further commands are "
-                    + "refused. Nodes exchange their counts every few seconds, so it can be exceeded slightly. "
-                    + "If unset, there is no limit.");
-    static final Setting<Long> DATABASE_REQUEST_BYTES = optional(
-            "databases.<database>.request-bytes",
-            SettingType.bytes("1KiB", COMMAND_BYTES_MAX),
-            "The maximum command size for this database, if lower than `limits.request-bytes`.");
-    static final Setting<Long> DATABASE_REPLY_BYTES = optional(
-            "databases.<database>.reply-bytes",
-            SettingType.bytes("1KiB", COMMAND_BYTES_MAX),
-            "The maximum reply size for this database, if lower than `limits.reply-bytes`.");
-    static final Setting<Integer> DATABASE_CONNECTIONS = optional(
-            "databases.<database>.connections",
-            SettingType.count(1, 1_000_000),
-            "The maximum number of clients of this database per node, RESP and HTTP together; over "
-                    + "HTTP/2, each request in flight counts as one. If unset, only `limits.connections` "
-                    + "applies.");
-    static final Setting<AccessToken> USER_TOKEN = optional(
-            "databases.<database>.users.<user>.token",
-            SettingType.TOKEN,
-            "The user's access token: the password over RESP, the bearer token over HTTP. `AUTH "
-                    + "<token>` logs in as the user `default` of the token's database; any other user needs "
-                    + "`AUTH <user> <token>`. A user has exactly one of `token`, `token-sha256`, `token-file` "
-                    + "and `token-env`.");
-    static final Setting<AccessToken> USER_TOKEN_SHA256 = optional(
-            "databases.<database>.users.<user>.token-sha256",
-            SettingType.TOKEN_SHA256,
-            "The SHA-256 of the access token, so that the configuration holds no secret: `printf %s "
-                    + "TOKEN | sha256sum`.");
-    static final Setting<Path> USER_TOKEN_FILE = optional(
-            "databases.<database>.users.<user>.token-file",
-            SettingType.PATH,
-            "A file that holds the access token on one line. A relative path is resolved against the "
-                    + "configuration file's folder.");
-    static final Setting<String> USER_TOKEN_ENV = optional(
-            "databases.<database>.users.<user>.token-env",
-            SettingType.VARIABLE,
-            "The environment variable that holds the access token.");
-    static final Setting<Boolean> USER_READ_ONLY = withDefault(
-            "databases.<database>.users.<user>.read-only",
-            SettingType.BOOLEAN,
-            "false",
-            "Whether the user may only read.");
-    static final Setting<Consistency> USER_CONSISTENCY = optional(
-            "databases.<database>.users.<user>.consistency",
-            SettingType.LEVEL,
-            "This user's default read consistency; overrides both of the database's defaults.");
     static final Setting<String> ANONYMOUS_DATABASE = optional(
             "anonymous-database",
             SettingType.NAME,
@@ -277,12 +185,12 @@ final class Settings {
                     + "refused.");
     static final Setting<Long> REQUEST_BYTES = withDefault(
             "limits.request-bytes",
-            SettingType.bytes("1KiB", COMMAND_BYTES_MAX),
+            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
             "10MiB",
             "The maximum size of a command, all arguments together; a single argument may have at " + "most 64MiB.");
     static final Setting<Long> REPLY_BYTES = withDefault(
             "limits.reply-bytes",
-            SettingType.bytes("1KiB", COMMAND_BYTES_MAX),
+            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
             "10MiB",
             "The maximum size of the reply to one command, including a reply forwarded from a leader "
                     + "on another node; a larger one becomes an error.");
@@ -291,7 +199,7 @@ final class Settings {
             SettingType.bytes("1KiB", "512MiB"),
             "64MiB",
             "The maximum size of an HTTP request body, of all replies to one request together, and, " + "up to "
-                    + COMMAND_BYTES_MAX
+                    + Limits.COMMAND_BYTES_MAX_TEXT
                     + ", of a transaction. On a small heap the first two are capped at 1/24 of the "
                     + "heap or twice `limits.request-bytes`, and a transaction at 1/64 of the heap or "
                     + "`limits.request-bytes`, whichever is larger.");
@@ -474,109 +382,84 @@ final class Settings {
             "Human-readable lines, or one JSON object per line.");
 
     /** All settings, in documentation order. */
-    static final List<Setting<?>> ALL = List.of(
-            CLUSTER,
-            NODE,
-            DATA,
-            PEER_SECRET,
-            PEER_SECRET_FILE,
-            LISTEN_RESP,
-            LISTEN_REST,
-            LISTEN_PEER,
-            LISTEN_ADMIN,
-            AdminSettings.OPERATOR_TOKEN,
-            AdminSettings.OPERATOR_TOKEN_SHA256,
-            AdminSettings.OPERATOR_TOKEN_FILE,
-            AdminSettings.OPERATOR_TOKEN_ENV,
-            AdminSettings.OPERATOR_ROLE,
-            AdminSettings.AUDIT_FILE,
-            AdminSettings.TRACES_ENDPOINT,
-            AdminSettings.TRACES_ONE_IN,
-            TLS_FOLDER,
-            TLS_CERTIFICATE,
-            TLS_KEY,
-            TLS_CA_FILE,
-            TLS_CLIENTS,
-            TLS_NODES,
-            PROTECTED_MODE,
-            REGION_NODE,
-            REGION_RESP,
-            REGION_LEADER,
-            REGION_GROUPS,
-            INITIAL_CLUSTER_STATE,
-            JOIN_REGION,
-            JOIN_ADDRESS,
-            JOIN_ACCEPT,
-            JOIN_AFTER_LOST_DISK,
-            DATABASE_ID,
-            DATABASE_HOME,
-            DATABASE_GROUP,
-            DATABASE_RESP,
-            DATABASE_REST,
-            DATABASE_MAXMEMORY,
-            DATABASE_POLICY,
-            DATABASE_COMMANDS,
-            DATABASE_DAY,
-            DATABASE_CONNECTIONS,
-            DATABASE_REQUEST_BYTES,
-            DATABASE_REPLY_BYTES,
-            USER_TOKEN,
-            USER_TOKEN_SHA256,
-            USER_TOKEN_FILE,
-            USER_TOKEN_ENV,
-            USER_READ_ONLY,
-            USER_CONSISTENCY,
-            ANONYMOUS_DATABASE,
-            MAXMEMORY,
-            POLICY,
-            REQUEST_BYTES,
-            REPLY_BYTES,
-            HTTP_BODY_BYTES,
-            HTTP_HEADER_BYTES,
-            PIPELINE_COMMANDS,
-            KEY_BYTES,
-            CONNECTIONS,
-            OUTPUT_BYTES,
-            INPUT_BYTES,
-            REQUEST_TIMEOUT,
-            HTTP_HEADER_TIMEOUT,
-            IDLE_HTTP,
-            SHUTDOWN,
-            SESSION_WAIT,
-            ELECTION_TIMEOUT,
-            SNAPSHOT_INTERVAL,
-            SNAPSHOT_LOG_BYTES,
-            SNAPSHOT_LOG_PERCENT,
-            SNAPSHOT_LOG_BYTES_MAX,
-            LEVEL_MAX,
-            VERIFY_INTERVAL,
-            RELAY,
-            BACKUP_FOLDER,
-            BACKUP_BUCKET,
-            BACKUP_PREFIX,
-            BACKUP_ENDPOINT,
-            BACKUP_ADDRESSING,
-            BACKUP_REGION,
-            BACKUP_ACCESS_KEY,
-            BACKUP_SECRET_KEY,
-            BACKUP_INTERVAL,
-            BACKUP_ARCHIVE_INTERVAL,
-            BACKUP_RETENTION,
-            EVENT_LOOPS,
-            LOG_LEVEL,
-            LOG_FORMAT);
+    static final List<Setting<?>> ALL = Stream.of(
+                    List.<Setting<?>>of(
+                            CLUSTER,
+                            NODE,
+                            DATA,
+                            PEER_SECRET,
+                            PEER_SECRET_FILE,
+                            LISTEN_RESP,
+                            LISTEN_REST,
+                            LISTEN_PEER,
+                            LISTEN_ADMIN,
+                            AdminSettings.OPERATOR_TOKEN,
+                            AdminSettings.OPERATOR_TOKEN_SHA256,
+                            AdminSettings.OPERATOR_TOKEN_FILE,
+                            AdminSettings.OPERATOR_TOKEN_ENV,
+                            AdminSettings.OPERATOR_ROLE,
+                            AdminSettings.AUDIT_FILE,
+                            AdminSettings.TRACES_ENDPOINT,
+                            AdminSettings.TRACES_ONE_IN,
+                            TLS_FOLDER,
+                            TLS_CERTIFICATE,
+                            TLS_KEY,
+                            TLS_CA_FILE,
+                            TLS_CLIENTS,
+                            TLS_NODES,
+                            PROTECTED_MODE,
+                            REGION_NODE,
+                            REGION_RESP,
+                            REGION_LEADER,
+                            REGION_GROUPS,
+                            INITIAL_CLUSTER_STATE,
+                            JOIN_REGION,
+                            JOIN_ADDRESS,
+                            JOIN_ACCEPT,
+                            JOIN_AFTER_LOST_DISK),
+                    DatabaseSettings.ALL,
+                    List.<Setting<?>>of(
+                            ANONYMOUS_DATABASE,
+                            MAXMEMORY,
+                            POLICY,
+                            REQUEST_BYTES,
+                            REPLY_BYTES,
+                            HTTP_BODY_BYTES,
+                            HTTP_HEADER_BYTES,
+                            PIPELINE_COMMANDS,
+                            KEY_BYTES,
+                            CONNECTIONS,
+                            OUTPUT_BYTES,
+                            INPUT_BYTES,
+                            REQUEST_TIMEOUT,
+                            HTTP_HEADER_TIMEOUT,
+                            IDLE_HTTP,
+                            SHUTDOWN,
+                            SESSION_WAIT,
+                            ELECTION_TIMEOUT,
+                            SNAPSHOT_INTERVAL,
+                            SNAPSHOT_LOG_BYTES,
+                            SNAPSHOT_LOG_PERCENT,
+                            SNAPSHOT_LOG_BYTES_MAX,
+                            LEVEL_MAX,
+                            VERIFY_INTERVAL,
+                            RELAY,
+                            BACKUP_FOLDER,
+                            BACKUP_BUCKET,
+                            BACKUP_PREFIX,
+                            BACKUP_ENDPOINT,
+                            BACKUP_ADDRESSING,
+                            BACKUP_REGION,
+                            BACKUP_ACCESS_KEY,
+                            BACKUP_SECRET_KEY,
+                            BACKUP_INTERVAL,
+                            BACKUP_ARCHIVE_INTERVAL,
+                            BACKUP_RETENTION,
+                            EVENT_LOOPS,
+                            LOG_LEVEL,
+                            LOG_FORMAT))
+            .flatMap(List::stream)
+            .toList();
 
     private Settings() {}
-
-    private static <T> Setting<T> required(String name, SettingType<T> type, String doc) {
-        return new Setting<>(name, type, Optional.empty(), true, Optional.empty(), doc);
-    }
-
-    static <T> Setting<T> optional(String name, SettingType<T> type, String doc) {
-        return new Setting<>(name, type, Optional.empty(), false, Optional.empty(), doc);
-    }
-
-    static <T> Setting<T> withDefault(String name, SettingType<T> type, String defaultValue, String doc) {
-        return new Setting<>(name, type, Optional.of(defaultValue), false, Optional.empty(), doc);
-    }
 }

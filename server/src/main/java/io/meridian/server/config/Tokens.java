@@ -44,10 +44,10 @@ final class Tokens {
             return new Holder(
                     "databases." + database + ".users." + user,
                     List.of(database, user),
-                    Settings.USER_TOKEN,
-                    Settings.USER_TOKEN_SHA256,
-                    Settings.USER_TOKEN_FILE,
-                    Settings.USER_TOKEN_ENV);
+                    DatabaseSettings.USER_TOKEN,
+                    DatabaseSettings.USER_TOKEN_SHA256,
+                    DatabaseSettings.USER_TOKEN_FILE,
+                    DatabaseSettings.USER_TOKEN_ENV);
         }
 
         static Holder operator(String name) {

@@ -34,7 +34,7 @@ public final class LiveLimits {
     private static MemoryRules memory(NodeConfig configured, long heapBytes) {
         long bytesMax = configured.limits().maxMemory().bytesOf(heapBytes);
         Map<Integer, MemoryRules.DatabaseRules> own = new HashMap<>();
-        List<Database> databases = configured.catalog().databases();
+        List<Database> databases = configured.databases().all();
         for (Database database : databases) {
             if (database.maxMemory().isPresent() || database.maxMemoryPolicy().isPresent()) {
                 own.put(database.id(), new MemoryRules.DatabaseRules(database.maxMemory(), database.maxMemoryPolicy()));

@@ -49,7 +49,7 @@ public final class NodeHost implements Host {
             Supplier<Topology> topology) {
         this.router = router;
         this.store = store;
-        this.hasOneDatabase = config.catalog().databases().size() == 1;
+        this.hasOneDatabase = config.databases().all().size() == 1;
         Supplier<ClientStats> figures = () -> router.get().sessions().stats();
         this.settings = new NodeSettings(
                 config, limits, counters.slowLog(), () -> router.get().sessions());

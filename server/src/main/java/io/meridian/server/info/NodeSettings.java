@@ -165,7 +165,7 @@ final class NodeSettings {
 
     /** @param sessions the node's sessions, which exist by the time of the first request */
     NodeSettings(NodeConfig config, LiveLimits limits, SlowLog slow, Supplier<Sessions> sessions) {
-        boolean isAlone = config.catalog().databases().size() == 1;
+        boolean isAlone = config.databases().all().size() == 1;
         rows.put(
                 "maxmemory",
                 new NodeWide(

@@ -225,7 +225,7 @@ public final class Node implements AutoCloseable {
                     "the cluster has node " + config.node() + " in region " + region + ", not in " + config.region());
         }
         Seeding seeding = topology.seeding();
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             GroupId first = seeding.firstGroup(database.home(), database.id());
             if (!first.equals(database.placement().group())) {
                 throw new StartException(
@@ -333,7 +333,9 @@ public final class Node implements AutoCloseable {
                         serving.router().layouts())
                 .addTo(operations);
         new RecoveryOperations(
-                        config.catalog(), serving.router(), serving.metadata().moves())
+                        serving.router().catalog(),
+                        serving.router(),
+                        serving.metadata().moves())
                 .addTo(operations);
         operations.add(
                 "verify",
@@ -361,7 +363,7 @@ public final class Node implements AutoCloseable {
                 new ReplayOperation(
                                 config.data().resolve(NodeDirectory.STORE),
                                 serving.store(),
-                                config.catalog(),
+                                serving.router().catalog(),
                                 serving.router(),
                                 serving.metadata().moves())
                         .addTo(operations));

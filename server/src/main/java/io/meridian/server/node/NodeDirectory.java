@@ -212,7 +212,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private static Map<String, String> databases(NodeConfig config) {
         Map<String, String> all = new LinkedHashMap<>();
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             all.put(DATABASE + database.name(), database.id() + " " + database.home());
         }
         return all;
@@ -249,7 +249,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     private static void recordGroups(Map<String, String> identity, NodeConfig config) {
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             int number = database.placement().group().shard();
             identity.compute(GROUP + database.name(), (_, _) -> number == 0 ? null : Integer.toString(number));
         }
@@ -263,7 +263,7 @@ public final class NodeDirectory implements AutoCloseable {
         if (!Files.exists(path.resolve(STORE)) || new TopologyFile(path).exists()) {
             return;
         }
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             GroupId first = database.placement().group();
             String before = first.home() + "/" + found.getOrDefault(GROUP + database.name(), "0");
             if (found.containsKey(DATABASE + database.name()) && !before.equals(first.toString())) {

@@ -26,7 +26,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
     /** Registers the checks that every node has. */
     void addChecks(Serving serving, NodeConfig config, Optional<Certificates> certificates) {
         Store store = serving.store();
-        List<Database> databases = config.catalog().databases();
+        List<Database> databases = config.databases().all();
         doctor.check("the disk", () -> MachineChecks.disk(store));
         doctor.check("disk latency", () -> MachineChecks.syncs(store, config.data()));
         doctor.check("lost writes", () -> MachineChecks.setAside(config.data().resolve(NodeDirectory.STORE)));

@@ -214,7 +214,7 @@ public final class Serving implements AutoCloseable {
             forwarded.nodeRequests(router.nodeRequests());
             opened((AutoCloseable) router::closeFeeds);
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
-            this.mover = opened(new Mover(config.catalog().databases(), store, router, metadata.moves()));
+            this.mover = opened(new Mover(config.databases().all(), store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
             // A separate thread, because the disk may hang and the other timer has deadlines to keep.
             certificates.ifPresent(own -> every(
@@ -348,7 +348,7 @@ public final class Serving implements AutoCloseable {
     }
 
     LayoutCheck layoutCheck() {
-        return new LayoutCheck(config.catalog().databases(), store, this::topology, router.layouts(), metadata.moves());
+        return new LayoutCheck(config.databases().all(), store, this::topology, router.layouts(), metadata.moves());
     }
 
     NodeReplicas replicas() {
@@ -376,7 +376,7 @@ public final class Serving implements AutoCloseable {
                         shared.heapBytes() / REQUEST_BUDGET_DIVISOR),
                 topology,
                 replicas.byGroup(),
-                new Credentials(config.catalog(), AllCommands.TABLE),
+                new Credentials(config.databases().newCatalog(), AllCommands.TABLE),
                 forward,
                 host,
                 counters,

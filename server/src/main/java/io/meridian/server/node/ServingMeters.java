@@ -89,7 +89,7 @@ final class ServingMeters {
                 meters.removeGroup(group);
             }
         });
-        for (Database database : config.catalog().databases()) {
+        for (Database database : config.databases().all()) {
             measure(serving, database);
         }
     }

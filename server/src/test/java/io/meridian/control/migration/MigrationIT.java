@@ -287,8 +287,8 @@ final class MigrationIT {
     void unauthenticatedAdminPortExportsOnlyAnonymousDatabases() throws Exception {
         List<Database> databases = ConfigLoader.parse("n.yaml", cluster.configuration("us-1"), folder, Map.of())
                 .config()
-                .catalog()
-                .databases();
+                .databases()
+                .all();
         AtomicReference<Credentials> credentials =
                 new AtomicReference<>(new Credentials(new Catalog(databases, Optional.empty()), AllCommands.TABLE));
         OperationRegistry orders = new OperationRegistry(new Operators(Optional.empty(), List.of()));

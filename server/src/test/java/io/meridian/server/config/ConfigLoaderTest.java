@@ -107,7 +107,7 @@ final class ConfigLoaderTest {
 
     @Test
     void databasesAndUsersAreLoaded() throws ConfigException {
-        Catalog catalog = parse(FULL, Map.of()).config().catalog();
+        Catalog catalog = parse(FULL, Map.of()).config().databases().newCatalog();
 
         assertThat(catalog.databases()).extracting(Database::name).containsExactly("default", "far");
         assertThat(catalog.databases()).extracting(Database::id).containsExactly(4, 1);
@@ -148,8 +148,8 @@ final class ConfigLoaderTest {
                 .isEqualTo(new RaftSettings(
                         Duration.ofMillis(1_500), Duration.ofMinutes(30), 256L << 20, 16L << 30, 50, 0, verify, true));
         assertThat(config.eventLoops()).isEqualTo(Runtime.getRuntime().availableProcessors());
-        assertThat(config.catalog().anonymous()).isEmpty();
-        assertThat(config.catalog().databases())
+        assertThat(config.databases().anonymous()).isEmpty();
+        assertThat(config.databases().all())
                 .extracting(Database::resp, Database::rest)
                 .containsExactly(tuple(Consistency.SESSION, Consistency.EVENTUAL));
     }
@@ -435,7 +435,8 @@ final class ConfigLoaderTest {
         Catalog catalog = parse(
                         MINIMAL + "    users: {a: {token-sha256: " + hash + "}, b: {token-file: token}}\n", Map.of())
                 .config()
-                .catalog();
+                .databases()
+                .newCatalog();
 
         assertThat(catalog.login(AccessToken.of("hashed")))
                 .map(Catalog.Login::user)

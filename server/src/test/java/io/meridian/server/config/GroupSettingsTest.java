@@ -29,7 +29,7 @@ final class GroupSettingsTest {
 
     @Test
     void initialGroupIsTheConfiguredOneOrDerivedFromTheId() throws ConfigException {
-        assertThat(parse(2).catalog().databases())
+        assertThat(parse(2).databases().all())
                 .extracting(database -> database.placement().group().toString())
                 .containsExactly("us/0", "us/1", "eu/0", "us/1", "us/2");
     }

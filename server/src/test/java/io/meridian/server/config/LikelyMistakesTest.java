@@ -47,7 +47,8 @@ final class LikelyMistakesTest {
         assertThat(loaded.config().data()).isEqualTo(home.resolve("x"));
         assertThat(loaded.config().admin().auditFile()).hasValue(home.resolve("audit"));
         assertThat(loaded.config().backup().map(BackupSettings::location)).hasValue(new BackupSettings.Folder(home));
-        assertThat(loaded.config().catalog().login(AccessToken.of("from-home"))).isPresent();
+        assertThat(loaded.config().databases().newCatalog().login(AccessToken.of("from-home")))
+                .isPresent();
     }
 
     @Test
@@ -83,7 +84,11 @@ final class LikelyMistakesTest {
     @Test
     void aSuspiciousSecretKeepsItsMeaningAndIsReportedButNotShown() throws ConfigException {
         for (String secret : List.of("${HUSH}", "$HUSH", "a-$(HUSH)", "\u201CHUSH\u201D", "\u2018HUSH\u2019")) {
-            assertThat(load(TOKEN + ": " + secret).config().catalog().login(AccessToken.of(secret)))
+            assertThat(load(TOKEN + ": " + secret)
+                            .config()
+                            .databases()
+                            .newCatalog()
+                            .login(AccessToken.of(secret)))
                     .isPresent();
             warning(TOKEN + ": " + secret).contains(TOKEN, "THE SECRET").doesNotContain("HUSH");
         }
@@ -109,7 +114,8 @@ final class LikelyMistakesTest {
 
         NodeConfig config = load(TOKEN + "-env: APP_TOKEN" + ann).config();
 
-        assertThat(config.catalog().login(AccessToken.of("of-app"))).isPresent();
+        assertThat(config.databases().newCatalog().login(AccessToken.of("of-app")))
+                .isPresent();
         assertThat(config.admin().operators().getFirst().token()).isEqualTo(AccessToken.of("of-ann"));
         for (String name : List.of("ABSENT", "BLANK")) {
             assertThatThrownBy(() -> load(TOKEN + "-env: " + name + ann))

@@ -33,7 +33,7 @@ class MemorySettingsTest {
         NodeConfig config = parse("volatile-ttl");
 
         assertThat(config.limits().maxMemoryPolicy()).isEqualTo(EvictionPolicy.VOLATILE_TTL);
-        assertThat(config.catalog().databases())
+        assertThat(config.databases().all())
                 .extracting(Database::maxMemory, Database::maxMemoryPolicy)
                 .containsExactly(
                         tuple(Optional.empty(), Optional.empty()),

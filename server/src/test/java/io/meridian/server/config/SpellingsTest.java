@@ -80,10 +80,8 @@ final class SpellingsTest {
             limits: {pipeline-commands: 5}
             """);
 
-        assertThat(config.catalog().databases())
-                .extracting(Database::name)
-                .containsExactly("default", "second", "first");
-        assertThat(config.catalog().databases()).extracting(Database::id).containsExactly(0, 1, 2);
+        assertThat(config.databases().all()).extracting(Database::name).containsExactly("default", "second", "first");
+        assertThat(config.databases().all()).extracting(Database::id).containsExactly(0, 1, 2);
         assertThat(config.limits().keyBytes()).isEqualTo(1_024);
         assertThat(config.limits().pipelineCommands()).isEqualTo(5);
     }
@@ -103,7 +101,7 @@ final class SpellingsTest {
     void onlyUserNamesMayHaveUnderscores() throws ConfigException {
         NodeConfig config = load("databases.default.users.default_ro: {token: r, read-only: true}");
 
-        assertThat(config.catalog().login(AccessToken.of("r")))
+        assertThat(config.databases().newCatalog().login(AccessToken.of("r")))
                 .hasValueSatisfying(login -> assertThat(login.user().name()).isEqualTo("default_ro"));
         assertRefused("databases.my_db.home: us", "not 'my_db'");
         assertRefused("databases.default.users.a+b.token: r", "hyphens and underscores");

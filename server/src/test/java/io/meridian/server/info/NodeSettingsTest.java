@@ -120,8 +120,8 @@ class NodeSettingsTest {
         NodeConfig config =
                 ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config();
         limits = new LiveLimits(config, HEAP);
-        Sessions sessions =
-                new Sessions(List.of(), new Credentials(config.catalog(), AllCommands.TABLE), Environment.SYSTEM);
+        Sessions sessions = new Sessions(
+                List.of(), new Credentials(config.databases().newCatalog(), AllCommands.TABLE), Environment.SYSTEM);
         settings = new NodeSettings(config, limits, slow, () -> sessions);
     }
 

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.Seeding;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The settings of a database in the configuration file. */
+final class DatabaseSettings {
+    static final Setting<Integer> ID = Setting.optional(
+            "databases.<database>.id",
+            SettingType.count(0, Database.CONFIGURED_ID_MAX),
+            "The number that identifies the database in logs and snapshots. Must be the same on all "
+                    + "nodes and never change. Defaults to its position under `databases`, from 0; in that "
+                    + "case add new databases only at the end.");
+    static final Setting<String> HOME = Setting.required(
+            "databases.<database>.home",
+            SettingType.NAME,
+            "The home region: its nodes accept the writes, and all other regions serve reads from " + "replicas.");
+    static final Setting<Integer> GROUP = Setting.optional(
+            "databases.<database>.group",
+            SettingType.count(0, Seeding.GROUPS_MAX - 1),
+            "The number of its initial group, among the initial groups of its home region. Only for "
+                    + "the databases of a new cluster; must be the same on all nodes and never change. "
+                    + "Defaults to its id modulo the region's `groups`.");
+    static final Setting<Consistency> RESP = Setting.withDefault(
+            "databases.<database>.consistency.resp",
+            SettingType.LEVEL,
+            "session",
+            "The default read consistency for Redis clients.");
+    static final Setting<Consistency> REST = Setting.withDefault(
+            "databases.<database>.consistency.rest",
+            SettingType.LEVEL,
+            "eventual",
+            "The default read consistency for HTTP requests without a session token.");
+    static final Setting<Long> MAXMEMORY = Setting.optional(
+            "databases.<database>.maxmemory",
+            SettingType.bytes("1MiB", "64TiB"),
+            "The memory limit for this database's keys and values. If unset, only `limits.maxmemory` "
+                    + "applies. Use the same value on all nodes.");
+    static final Setting<EvictionPolicy> POLICY = Setting.optional(
+            "databases.<database>.maxmemory-policy",
+            SettingType.oneOf(EvictionPolicy.class),
+            "The eviction policy of this database, as in Redis. Defaults to " + "`limits.maxmemory-policy`.");
+    static final Setting<Integer> COMMANDS = Setting.optional(
+            "databases.<database>.commands-per-second",
+            SettingType.count(1, 100_000_000),
+            "The rate limit for all clients of this database together, per node, with a burst of one "
+                    + "second's worth. Further commands are delayed by up to a second, and refused if they "
+                    + "would wait longer. The commands of one pipeline or transaction are throttled one by "
+                    + "one, however long that takes; they are refused only if other clients have used up the "
+                    + "next second. If unset, there is no limit.");
+    static final Setting<Long> DAY = Setting.optional(
+            "databases.<database>.commands-per-day",
+            SettingType.longCount(1, 1_000_000_000_000L),
+            "The daily (UTC) command quota for this database, over all nodes; further commands are "
+                    + "refused. Nodes exchange their counts every few seconds, so it can be exceeded slightly. "
+                    + "If unset, there is no limit.");
+    static final Setting<Long> REQUEST_BYTES = Setting.optional(
+            "databases.<database>.request-bytes",
+            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+            "The maximum command size for this database, if lower than `limits.request-bytes`.");
+    static final Setting<Long> REPLY_BYTES = Setting.optional(
+            "databases.<database>.reply-bytes",
+            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+            "The maximum reply size for this database, if lower than `limits.reply-bytes`.");
+    static final Setting<Integer> CONNECTIONS = Setting.optional(
+            "databases.<database>.connections",
+            SettingType.count(1, 1_000_000),
+            "The maximum number of clients of this database per node, RESP and HTTP together; over "
+                    + "HTTP/2, each request in flight counts as one. If unset, only `limits.connections` "
+                    + "applies.");
+    static final Setting<AccessToken> USER_TOKEN = Setting.optional(
+            "databases.<database>.users.<user>.token",
+            SettingType.TOKEN,
+            "The user's access token: the password over RESP, the bearer token over HTTP. `AUTH "
+                    + "<token>` logs in as the user `default` of the token's database; any other user needs "
+                    + "`AUTH <user> <token>`. A user has exactly one of `token`, `token-sha256`, `token-file` "
+                    + "and `token-env`.");
+    static final Setting<AccessToken> USER_TOKEN_SHA256 = Setting.optional(
+            "databases.<database>.users.<user>.token-sha256",
+            SettingType.TOKEN_SHA256,
+            "The SHA-256 of the access token, so that the configuration holds no secret: `printf %s "
+                    + "TOKEN | sha256sum`.");
+    static final Setting<Path> USER_TOKEN_FILE = Setting.optional(
+            "databases.<database>.users.<user>.token-file",
+            SettingType.PATH,
+            "A file that holds the access token on one line. A relative path is resolved against the "
+                    + "configuration file's folder.");
+    static final Setting<String> USER_TOKEN_ENV = Setting.optional(
+            "databases.<database>.users.<user>.token-env",
+            SettingType.VARIABLE,
+            "The environment variable that holds the access token.");
+    static final Setting<Boolean> USER_READ_ONLY = Setting.withDefault(
+            "databases.<database>.users.<user>.read-only",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether the user may only read.");
+    static final Setting<Consistency> USER_CONSISTENCY = Setting.optional(
+            "databases.<database>.users.<user>.consistency",
+            SettingType.LEVEL,
+            "This user's default read consistency; overrides both of the database's defaults.");
+
+    /** In documentation order. */
+    static final List<Setting<?>> ALL = List.of(
+            ID,
+            HOME,
+            GROUP,
+            RESP,
+            REST,
+            MAXMEMORY,
+            POLICY,
+            COMMANDS,
+            DAY,
+            REQUEST_BYTES,
+            REPLY_BYTES,
+            CONNECTIONS,
+            USER_TOKEN,
+            USER_TOKEN_SHA256,
+            USER_TOKEN_FILE,
+            USER_TOKEN_ENV,
+            USER_READ_ONLY,
+            USER_CONSISTENCY);
+
+    private DatabaseSettings() {}
+}
