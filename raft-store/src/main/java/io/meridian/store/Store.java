@@ -2,6 +2,7 @@
 package io.meridian.store;
 
 import io.grpc.BindableService;
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.FeatureLevels;
 import io.meridian.store.common.Callbacks;
@@ -49,6 +50,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -360,18 +363,21 @@ public final class Store implements AutoCloseable {
 
     /** The heap bytes of one database's keys and values, over all replicas. */
     public long memoryBytes(int database) {
-        return memoryByDatabase().getOrDefault(database, 0L);
+        return eachGroup(group -> group.memoryBytes(database)).sum();
     }
 
     /** The largest size of a database in any one group, which is what its own limit applies to. */
     public long memoryBytesInOneGroup(int database) {
-        long max = 0;
-        for (Replica replica : replicas.values()) {
-            Map<Integer, Long> bytes = new HashMap<>();
-            replica.state().addMemory(bytes);
-            max = Math.max(max, bytes.getOrDefault(database, 0L));
-        }
-        return max;
+        return eachGroup(group -> group.memoryBytes(database)).max().orElse(0);
+    }
+
+    /** The number of a database's keys over all replicas, including expired ones that are not removed yet. */
+    public long keyCount(int database) {
+        return eachGroup(group -> group.size(database)).sum();
+    }
+
+    private LongStream eachGroup(Function<GroupState, Long> counter) {
+        return replicas.values().stream().mapToLong(replica -> replica.state().readCounters(counter));
     }
 
     /** The peak bytes of keys and values since startup, sampled on every tick and every call. */
@@ -393,6 +399,16 @@ public final class Store implements AutoCloseable {
     /** Sets the memory rules, effective from the next entry that this node builds as leader. */
     public void memoryRules(MemoryRules rules) {
         memory.rules(rules);
+    }
+
+    /** Sets one database's rules, which override those in {@link #memoryRules(MemoryRules)}. Takes constant time. */
+    public void databaseRules(int database, MemoryRules.DatabaseRules rules) {
+        memory.rules().overrides().put(database, rules);
+    }
+
+    /** Undoes {@link #databaseRules}. */
+    public void removeDatabaseRules(int database) {
+        memory.rules().overrides().remove(database);
     }
 
     private Map<Integer, Long> memoryByDatabase() {

@@ -390,7 +390,7 @@ public final class BackupReader implements AutoCloseable {
                         .find(id)
                         .filter(database -> ownership != null
                                 || database.placement().group().equals(own));
-                boolean hasKeys = id < state.databases() && state.memoryBytes(id) > 0;
+                boolean hasKeys = state.memoryBytes(id) > 0;
                 // A database without keys may still have users.
                 if ((hasKeys || here.isPresent()) && !here.map(Database::name).equals(Optional.of(saved.getValue()))) {
                     throw new StoreException("in the backup, id " + id + " belongs to database '" + saved.getValue()

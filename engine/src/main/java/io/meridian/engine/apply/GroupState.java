@@ -17,12 +17,12 @@ import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
+import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.keyspace.ReadContext;
-import io.meridian.engine.keyspace.ReportedReads;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -222,8 +222,8 @@ public final class GroupState {
         return keys.memoryBytes(database);
     }
 
-    /** One more than the highest id of a database that may have keys. */
-    public int databases() {
+    /** The databases that have keys here. */
+    public Databases databases() {
         return keys.databases();
     }
 
@@ -232,17 +232,17 @@ public final class GroupState {
         return keys.useClock();
     }
 
-    /** See {@link ReportedReads#applyNext}. */
+    /** See {@link GroupKeys#applyReportedReads}. */
     public void applyReportedReads(long random) {
-        ReportedReads.applyNext(keys, random);
+        keys.applyReportedReads(random);
     }
 
     /**
-     * Refreshes access stamps before they wrap around; see {@link GroupKeys#refreshAccessStamps}. Needs the shared
+     * Refreshes access stamps before they wrap around; see {@link Databases#refreshAccessStamps}. Needs the shared
      * lock.
      */
     public void refreshAccessStamps(int part, int parts) {
-        keys.refreshAccessStamps(part, parts);
+        keys.databases().refreshAccessStamps(part, parts);
     }
 
     /** The current key version; later changes get a higher one. Needs the shared lock. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.eviction;
 
-import java.util.Arrays;
 import java.util.SortedMap;
+import java.util.function.IntFunction;
 
 /**
  * This node's coarse clock for LRU and LFU, together with each database's eviction policy.
@@ -13,9 +13,7 @@ import java.util.SortedMap;
 public final class AccessClock {
     private volatile int seconds;
     private volatile short stamp = AccessStamps.stamp(0);
-    private volatile EvictionPolicy fallback = EvictionPolicy.NOEVICTION;
-    // By database id; higher ids use the fallback.
-    private volatile EvictionPolicy[] policies = {};
+    private volatile Policies policies = new Policies(_ -> EvictionPolicy.NOEVICTION);
     private volatile ReplicaReads replicaReads = new ReplicaReads();
 
     /**
@@ -35,17 +33,27 @@ public final class AccessClock {
      * @param byDatabase by database id
      */
     public void policies(EvictionPolicy defaultPolicy, SortedMap<Integer, EvictionPolicy> byDatabase) {
-        EvictionPolicy[] all = new EvictionPolicy[byDatabase.isEmpty() ? 0 : byDatabase.lastKey() + 1];
-        Arrays.fill(all, defaultPolicy);
-        byDatabase.forEach((database, policy) -> all[database] = policy);
-        fallback = defaultPolicy;
-        policies = all;
+        policies(database -> byDatabase.getOrDefault(database, defaultPolicy));
+    }
+
+    /** Sets the eviction policies by database id. Results are cached until the next call. */
+    public void policies(IntFunction<EvictionPolicy> byDatabase) {
+        policies = new Policies(byDatabase);
+    }
+
+    /** One version of the policies, which its identity stands for. */
+    static final class Policies {
+        final IntFunction<EvictionPolicy> byDatabase;
+
+        private Policies(IntFunction<EvictionPolicy> byDatabase) {
+            this.byDatabase = byDatabase;
+        }
     }
 
     /** Takes over another clock's time, policies and recorded reads. */
     public void copyFrom(AccessClock other) {
         seconds(other.seconds);
-        fallback = other.fallback;
+
         policies = other.policies;
         replicaReads = other.replicaReads;
     }
@@ -64,8 +72,7 @@ public final class AccessClock {
         return stamp;
     }
 
-    EvictionPolicy policyOf(int database) {
-        EvictionPolicy[] all = policies;
-        return database < all.length ? all[database] : fallback;
+    Policies policies() {
+        return policies;
     }
 }

@@ -2,6 +2,7 @@
 package io.meridian.engine.eviction;
 
 import io.meridian.engine.EntryContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a node's LRU and LFU statistics for one database as a two-byte stamp per key.
@@ -40,6 +41,10 @@ public final class AccessStamps {
 
     private final AccessClock clock;
     private final int database;
+    // Readers may replace it concurrently, with equal results.
+    private @Nullable Cached cached;
+
+    private record Cached(AccessClock.Policies from, EvictionPolicy policy) {}
 
     public AccessStamps(AccessClock clock, int database) {
         this.clock = clock;
@@ -50,8 +55,18 @@ public final class AccessStamps {
         return (short) (1 + seconds % SECONDS_WRAP);
     }
 
+    private EvictionPolicy policy() {
+        AccessClock.Policies current = clock.policies();
+        Cached known = cached;
+        if (known == null || known.from != current) {
+            known = new Cached(current, current.byDatabase.apply(database));
+            cached = known;
+        }
+        return known.policy;
+    }
+
     public boolean isLfu() {
-        return clock.policyOf(database).criterion == EvictionPolicy.Criterion.FREQUENCY;
+        return policy().criterion == EvictionPolicy.Criterion.FREQUENCY;
     }
 
     /**
@@ -79,7 +94,7 @@ public final class AccessStamps {
      * happens at most once a second, under LFU whenever the counter grows.
      */
     public void recordRead(int number, int tag, short before, short after) {
-        EvictionPolicy.Criterion by = clock.policyOf(database).criterion;
+        EvictionPolicy.Criterion by = policy().criterion;
         if (by == EvictionPolicy.Criterion.IDLE_TIME
                 || (by == EvictionPolicy.Criterion.FREQUENCY && frequency(after) > frequency(before))) {
             clock.replicaReads().record(database, number, tag, frequency(before));

@@ -4,6 +4,9 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.placement.KeyOwnership;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -21,18 +24,14 @@ final class ActiveExpiry {
 
     /** When the next key or field is due; {@link KeyspaceView#NEVER} if none is. */
     long nextDueMillis() {
-        long earliest = KeyspaceView.NEVER;
-        for (int database = 0; database < group.databases(); database++) {
-            long heldMillis = isServedElsewhere(database)
-                    ? KeyspaceView.NEVER
-                    : group.auxiliary().importProgress(database).untilMillis();
-            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
-                NumberedKeys keys = group.at(database, number);
-                long first = Math.min(keys.expiries.firstExpiry(), keys.fieldExpiries.firstExpiry());
-                earliest = Math.min(earliest, Math.max(first, heldMillis));
-            }
-        }
-        return earliest;
+        return group.databases().expiring.earliest(database -> heldUntilMillis(database.id));
+    }
+
+    /** The time before which nothing expires in a database. */
+    private long heldUntilMillis(int database) {
+        return isServedElsewhere(database)
+                ? KeyspaceView.NEVER
+                : group.auxiliary().importProgress(database).untilMillis();
     }
 
     /** Removes expired keys and then expired fields, at most {@code limit} in total; returns how many it removed. */
@@ -40,7 +39,10 @@ final class ActiveExpiry {
         int removed = 0;
         int removedKeys = 0;
         group.effects().beginWithoutWriter();
-        for (int database = 0; database < group.databases(); database++) {
+        List<Integer> due = new ArrayList<>();
+        group.databases().expiring.forEachDue(nowMillis, database -> due.add(database.id));
+        Collections.sort(due);
+        for (int database : due) {
             if (group.auxiliary().importProgress(database).isActive(nowMillis) || isServedElsewhere(database)) {
                 continue;
             }

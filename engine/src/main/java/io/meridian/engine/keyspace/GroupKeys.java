@@ -6,9 +6,9 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.eviction.AccessClock;
-import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
@@ -22,7 +22,6 @@ import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -38,8 +37,8 @@ public final class GroupKeys {
     /** The number of numbered databases (SELECT) in each database. */
     public static final int NUMBERS = 16;
 
-    /** The exclusive upper bound for database ids, which are few and small in practice. */
-    public static final int DATABASES_MAX = 1 << 16;
+    /** The exclusive upper bound for database ids. */
+    public static final int DATABASES_MAX = DatabaseMap.IDS_MAX;
 
     /** This many work units take less than a millisecond, so readers need not be let in meanwhile. */
     static final long SHORT_WORK_MAX = 10_000;
@@ -56,8 +55,7 @@ public final class GroupKeys {
     private final AuxiliaryState auxiliary = new AuxiliaryState(memory, budget::reserve, effects);
     private final KeyOwnerships ownerships = auxiliary.ownerships();
     private final OutboundKeysTracker outboundKeys = new OutboundKeysTracker(this);
-    // Volatile because sizes are also read without the lock.
-    private volatile @Nullable NumberedKeys[][] databases = new @Nullable NumberedKeys[0][];
+    private final Databases databases = new Databases(memory);
     private long version;
     private long aheadMillis;
     private int featureLevel;
@@ -71,7 +69,7 @@ public final class GroupKeys {
     private final ActiveExpiry activeExpiry = new ActiveExpiry(this);
 
     /** The state that all numbered databases of a group share. */
-    record Common(SipHash hash, RemovalHistory removals, MemoryAccount memory, InPlaceChanges inPlace) {}
+    record Common(SipHash hash, RemovalHistory removals, AccessClock useClock, InPlaceChanges inPlace) {}
 
     /** Lets the applier yield the group's lock to readers in the middle of an entry. */
     public interface ReaderGate {
@@ -88,8 +86,8 @@ public final class GroupKeys {
     /** Creates an empty group. The seed keys the hash, and so determines iteration order and the meaning of cursors. */
     public GroupKeys(long seed) {
         this.hash = SipHash.seeded(seed);
-        this.common = new Common(hash, removals, memory, inPlace);
-        this.empty = new NumberedKeys(common, new AccessStamps(useClock, 0));
+        this.common = new Common(hash, removals, useClock, inPlace);
+        this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases));
     }
 
     /** The group's current feature level. */
@@ -271,17 +269,12 @@ public final class GroupKeys {
 
     /** The heap bytes of one database's keys and values. */
     public long memoryBytes(int database) {
-        long bytes = 0;
-        for (int number = 0; database < databases.length && number < NUMBERS; number++) {
-            NumberedKeys keys = databases[database][number];
-            bytes += keys == null ? 0 : keys.memoryBytes();
-        }
-        return bytes;
+        DatabaseKeys keys = databases.find(database);
+        return keys == null ? 0 : keys.bytes;
     }
 
-    /** One more than the highest id of a database that may have keys. */
-    public int databases() {
-        return databases.length;
+    public Databases databases() {
+        return databases;
     }
 
     /** This node's clock for LRU and LFU statistics. */
@@ -290,21 +283,17 @@ public final class GroupKeys {
     }
 
     /**
-     * Refreshes one slice of the access stamps before their clock wraps around. Needs the shared lock.
+     * Applies the oldest report of reads on another replica to the LRU and LFU statistics. Needs the shared lock.
      *
-     * @param part the slice to refresh, from 0; each must be refreshed once an hour
-     * @param parts the number of slices
+     * @param random a fresh random number for each call
      */
-    public void refreshAccessStamps(int part, int parts) {
-        long from = KeyTable.TAG_END * part / parts;
-        long to = KeyTable.TAG_END * (part + 1) / parts;
-        for (@Nullable NumberedKeys[] numbered : databases) {
-            for (NumberedKeys keys : numbered) {
-                if (keys != null) {
-                    keys.table.refreshStamps(from, to, keys.stamps);
-                }
+    public void applyReportedReads(long random) {
+        useClock.replicaReads().takeReceived((database, number, tag, frequency) -> {
+            if (number < NUMBERS && has(database, number)) {
+                NumberedKeys held = at(database, number);
+                held.table.touchReported(tag, held.stamps, frequency, random + frequency);
             }
-        }
+        });
     }
 
     /**
@@ -318,8 +307,9 @@ public final class GroupKeys {
      * @param random a fresh random number for each call
      */
     public Victims victims(int database, EvictionPolicy policy, long bytes, int keysMax, long random, long nowMillis) {
-        return database < databases.length && !blocksEviction(database, nowMillis)
-                ? EvictionSample.choose(databases[database], policy, bytes, keysMax, random)
+        DatabaseKeys keys = databases.find(database);
+        return keys != null && !blocksEviction(database, nowMillis)
+                ? EvictionSample.choose(keys.numbered, policy, bytes, keysMax, random)
                 : Victims.NONE;
     }
 
@@ -380,22 +370,13 @@ public final class GroupKeys {
 
     /** The number of a database's keys here, including expired keys and keys that the group does not serve. */
     public long size(int database) {
-        long size = 0;
-        for (int number = 0; number < NUMBERS; number++) {
-            size += at(database, number).table.size();
-        }
-        return size;
+        DatabaseKeys keys = databases.find(database);
+        return keys == null ? 0 : keys.size;
     }
 
     /** The number of keys, including expired ones. */
     public long size() {
-        long size = 0;
-        for (@Nullable NumberedKeys[] numbered : databases) {
-            for (NumberedKeys keys : numbered) {
-                size += keys == null ? 0 : keys.table.size();
-            }
-        }
-        return size;
+        return databases.size();
     }
 
     /** When the next key or hash field is due for active expiry; {@link KeyspaceView#NEVER} if none is. */
@@ -429,15 +410,15 @@ public final class GroupKeys {
     public KeysSnapshot beginSnapshot(IntPredicate isWanted) {
         List<SnapshotPart> parts = new ArrayList<>();
         KeysSnapshot.RetainedBytes kept = new KeysSnapshot.RetainedBytes();
-        for (int database = 0; database < databases.length; database++) {
-            for (int number = 0; number < NUMBERS; number++) {
-                NumberedKeys keys = databases[database][number];
-                if (keys != null && keys.table.size() > 0 && isWanted.test(database)) {
-                    keys.part = new SnapshotPart(database, number, keys, kept);
+        databases.byId.forEach((database, id) -> {
+            for (int number = 0; number < NUMBERS && isWanted.test(id); number++) {
+                NumberedKeys keys = database.numbered[number];
+                if (keys != null && keys.table.size() > 0) {
+                    keys.part = new SnapshotPart(id, number, keys, kept);
                     parts.add(keys.part);
                 }
             }
-        }
+        });
         return new KeysSnapshot(parts, kept);
     }
 
@@ -451,10 +432,9 @@ public final class GroupKeys {
         if (at(database, number) != empty) {
             throw new CorruptBytesException("keys of " + database + "/" + number + " appear twice");
         }
-        set(
-                database,
-                number,
-                new NumberedKeys(table, expiries, fieldExpiries, common, new AccessStamps(useClock, database), bytes));
+        DatabaseKeys owner = databases.findOrAdd(database);
+        set(owner, number, new NumberedKeys(table, expiries, fieldExpiries, common, owner, bytes));
+        owner.reschedule();
     }
 
     /** Whether a numbered database has its own table, as opposed to the shared empty one. */
@@ -463,18 +443,17 @@ public final class GroupKeys {
     }
 
     NumberedKeys at(int database, int number) {
-        if (database >= databases.length) {
-            return empty;
-        }
-        NumberedKeys keys = databases[database][number];
+        DatabaseKeys owner = databases.find(database);
+        NumberedKeys keys = owner == null ? null : owner.numbered[number];
         return keys == null ? empty : keys;
     }
 
     NumberedKeys atToChange(int database, int number) {
         NumberedKeys keys = at(database, number);
         if (keys == empty) {
-            keys = new NumberedKeys(common, new AccessStamps(useClock, database));
-            set(database, number, keys);
+            DatabaseKeys owner = databases.findOrAdd(database);
+            keys = new NumberedKeys(common, owner);
+            set(owner, number, keys);
         }
         return keys;
     }
@@ -491,20 +470,37 @@ public final class GroupKeys {
     void drop(int database, int number) {
         NumberedKeys keys = at(database, number);
         if (keys != empty) {
-            memory.add(-keys.memoryBytes());
+            DatabaseKeys owner = databases.findOrAdd(database);
+            owner.count(-keys.table.size(), -keys.memoryBytes());
             if (keys.part != null) {
                 keys.part.flushed(keys.memoryBytes());
             }
-            databases[database][number] = null;
+            owner.numbered[number] = null;
+            owner.reschedule();
+            if (owner.hasNoTable()) {
+                databases.remove(owner);
+            }
         }
+    }
+
+    /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
+    public void dropDatabase(int database) {
+        for (int number = 0; number < NUMBERS; number++) {
+            drop(database, number);
+        }
+        removals.forgetFlushed(database);
+        ownerships.remove(database);
+        outboundKeys.onFlush(database);
+        effects.dropped(database);
     }
 
     void swap(int database, int one, int other) {
         recordFlush(database, one);
         recordFlush(database, other);
         NumberedKeys first = atToChange(database, one);
-        set(database, one, atToChange(database, other));
-        set(database, other, first);
+        DatabaseKeys owner = databases.findOrAdd(database);
+        set(owner, one, atToChange(database, other));
+        set(owner, other, first);
     }
 
     private void recordFlush(int database, int number) {
@@ -554,15 +550,8 @@ public final class GroupKeys {
         return number;
     }
 
-    private void set(int database, int number, NumberedKeys keys) {
-        if (database >= databases.length) {
-            @Nullable NumberedKeys[][] grown = Arrays.copyOf(databases, database + 1);
-            for (int i = databases.length; i <= database; i++) {
-                grown[i] = new @Nullable NumberedKeys[NUMBERS];
-            }
-            databases = grown;
-        }
-        databases[database][number] = keys;
-        outboundKeys.attach(database, number, keys);
+    private void set(DatabaseKeys owner, int number, NumberedKeys keys) {
+        owner.numbered[number] = keys;
+        outboundKeys.attach(owner.id, number, keys);
     }
 }

@@ -4,7 +4,6 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
-import io.meridian.engine.memory.MemoryAccount;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +14,10 @@ final class NumberedKeys {
     final ExpiryIndex fieldExpiries;
     final AccessStamps stamps;
     private final RemovalHistory removals;
-    private final MemoryAccount memory;
+    private final DatabaseKeys owner;
     private final InPlaceChanges inPlace;
     private long bytes;
+    private long firstExpiry = KeyspaceView.NEVER;
 
     /** The running snapshot's part for these keys, while it still needs to see changes. */
     @Nullable
@@ -28,13 +28,13 @@ final class NumberedKeys {
 
     int outboundNumber;
 
-    NumberedKeys(GroupKeys.Common common, AccessStamps stamps) {
+    NumberedKeys(GroupKeys.Common common, DatabaseKeys owner) {
         this(
                 new KeyTable(common.hash()),
                 new ExpiryIndex(Slot::expiry),
                 new ExpiryIndex(Slot::nextFieldExpiry),
                 common,
-                stamps,
+                owner,
                 0);
     }
 
@@ -43,7 +43,7 @@ final class NumberedKeys {
      *
      * @param expiries the slots with a key expiry
      * @param fieldExpiries the slots with field expiries
-     * @param stamps this node's access statistics for the database
+     * @param owner the database, which counts the keys from now on
      * @param bytes the heap bytes of all slots
      */
     NumberedKeys(
@@ -51,16 +51,31 @@ final class NumberedKeys {
             ExpiryIndex expiries,
             ExpiryIndex fieldExpiries,
             GroupKeys.Common common,
-            AccessStamps stamps,
+            DatabaseKeys owner,
             long bytes) {
         this.table = table;
         this.expiries = expiries;
         this.fieldExpiries = fieldExpiries;
-        this.stamps = stamps;
+        this.stamps = new AccessStamps(common.useClock(), owner.id);
         this.removals = common.removals();
-        this.memory = common.memory();
+        this.owner = owner;
         this.inPlace = common.inPlace();
-        count(bytes);
+        this.firstExpiry = Math.min(expiries.firstExpiry(), fieldExpiries.firstExpiry());
+        count(table.size(), bytes);
+    }
+
+    /** When the next key or hash field expires; {@link KeyspaceView#NEVER} if none does. */
+    long firstExpiry() {
+        return firstExpiry;
+    }
+
+    /** Call after every change of an expiry index. */
+    private void reschedule() {
+        long first = Math.min(expiries.firstExpiry(), fieldExpiries.firstExpiry());
+        if (first != firstExpiry) {
+            firstExpiry = first;
+            owner.reschedule();
+        }
     }
 
     /** The heap bytes of these keys and their values. */
@@ -93,9 +108,10 @@ final class NumberedKeys {
         int tag = table.tagOf(key);
         save(tag, key);
         Object old = table.put(tag, key, slot, stamps);
-        count(Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
+        count(old == null ? 1 : 0, Slot.memoryBytes(slot) - (old == null ? 0 : Slot.memoryBytes(old)));
         expiries.replace(old, slot);
         fieldExpiries.replace(old, slot);
+        reschedule();
     }
 
     @Nullable
@@ -108,8 +124,9 @@ final class NumberedKeys {
         if (old != null) {
             recordOutboundChange(tag, key);
             removals.removed(tag, Slot.version(old));
-            count(-Slot.memoryBytes(old));
+            count(-1, -Slot.memoryBytes(old));
             removeFromIndexes(old);
+            reschedule();
         }
         return old;
     }
@@ -151,10 +168,11 @@ final class NumberedKeys {
     /** Completes an in-place change that {@link #beforeChange} prepared. */
     void changed(Bytes key, KeyEntry entry, long version) {
         entry.version = version;
-        count(inPlace.growth(entry));
+        count(0, inPlace.growth(entry));
         long nextFieldExpiry = entry.value.nextFieldExpiry();
         if (entry instanceof FieldExpiryEntry expiring) {
             updateFieldExpiries(expiring, nextFieldExpiry);
+            reschedule();
         } else if (nextFieldExpiry != KeyspaceView.NEVER) {
             FieldExpiryEntry first = new FieldExpiryEntry(entry);
             put(key, first);
@@ -187,14 +205,15 @@ final class NumberedKeys {
             if (expiry != KeyspaceView.NEVER) {
                 expiries.add(entry);
             }
+            reschedule();
         } else {
             put(key, PackedString.pack(key, PackedString.value((byte[]) slot), expiry, version));
         }
     }
 
-    private void count(long more) {
-        bytes += more;
-        memory.add(more);
+    private void count(long moreKeys, long moreBytes) {
+        bytes += moreBytes;
+        owner.count(moreKeys, moreBytes);
     }
 
     private void save(int tag, Bytes key) {

@@ -23,7 +23,7 @@ final class RemovalHistory {
 
     private long @Nullable [] latest;
     // The version at which each numbered database was last flushed or swapped.
-    private final TreeMap<Integer, Long> flushed = new TreeMap<>();
+    private final TreeMap<Long, Long> flushed = new TreeMap<>();
 
     /** Records the removal of a key that was last changed at this version. */
     void removed(int tag, long version) {
@@ -36,7 +36,15 @@ final class RemovalHistory {
 
     /** Records that a numbered database was flushed or swapped at this version. */
     void flushed(int database, int number, long version) {
-        flushed.put(database * GroupKeys.NUMBERS + number, version);
+        flushed.put(idOf(database, number), version);
+    }
+
+    private static long idOf(int database, int number) {
+        return (long) database * GroupKeys.NUMBERS + number;
+    }
+
+    void forgetFlushed(int database) {
+        flushed.subMap(idOf(database, 0), idOf(database, GroupKeys.NUMBERS)).clear();
     }
 
     void forgetFlushed() {
@@ -51,7 +59,7 @@ final class RemovalHistory {
 
     /** The version at which a numbered database was last flushed or swapped; 0 if it never was. */
     long flushedAt(int database, int number) {
-        return flushed.getOrDefault(database * GroupKeys.NUMBERS + number, 0L);
+        return flushed.getOrDefault(idOf(database, number), 0L);
     }
 
     /**
@@ -77,7 +85,7 @@ final class RemovalHistory {
             }
         }
         out.varint(flushed.size());
-        for (Map.Entry<Integer, Long> entry : flushed.entrySet()) {
+        for (Map.Entry<Long, Long> entry : flushed.entrySet()) {
             out.varint(entry.getKey());
             out.varint(entry.getValue());
         }
@@ -94,7 +102,7 @@ final class RemovalHistory {
             removed((int) bucket << (Integer.SIZE - BUCKET_BITS), in.varint());
         }
         for (int left = in.count(); left > 0; left--) {
-            flushed.put((int) in.varint(), in.varint());
+            flushed.put(in.varint(), in.varint());
         }
     }
 }

@@ -375,6 +375,11 @@ public final class Effects {
         changed.add(new Name(database, AclUsers.NUMBER, Bytes.EMPTY));
     }
 
+    /** Records that a database was deleted. */
+    public void dropped(int database) {
+        unsaved.remove(database);
+    }
+
     /** Records that a numbered database was flushed or swapped. */
     public void flushed(int database, int number) {
         unsaved.add(database);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.notify;
 
+import io.meridian.engine.DatabaseMap;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,41 +12,40 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Not replicated. Only the applier counts; any thread may read and reset.
  */
 public final class UnsavedChanges {
-    // By database id.
-    private volatile AtomicLong[] counts = {};
+    private final DatabaseMap<AtomicLong> counts = new DatabaseMap<>();
 
     void add(int database) {
-        AtomicLong[] all = counts;
-        if (database >= all.length) {
-            int known = all.length;
-            all = Arrays.copyOf(all, database + 1);
-            for (int i = known; i < all.length; i++) {
-                all[i] = new AtomicLong();
-            }
-            counts = all;
+        AtomicLong count = counts.get(database);
+        if (count == null) {
+            count = new AtomicLong();
+            counts.put(database, count);
         }
-        all[database].incrementAndGet();
+        count.incrementAndGet();
+    }
+
+    void remove(int database) {
+        var _ = counts.remove(database);
     }
 
     public long of(int database) {
-        AtomicLong[] all = counts;
-        return database >= 0 && database < all.length ? all[database].get() : 0;
+        AtomicLong count = counts.get(database);
+        return count == null ? 0 : count.get();
     }
 
     /** Resets a database's count; returns whether it had changes. */
     public boolean reset(int database) {
-        AtomicLong[] all = counts;
-        return database >= 0 && database < all.length && all[database].getAndSet(0) > 0;
+        AtomicLong count = counts.get(database);
+        return count != null && count.getAndSet(0) > 0;
     }
 
     /** Resets all counts; returns the databases that had changes. */
     public List<Integer> resetAll() {
         List<Integer> changed = new ArrayList<>();
-        for (int database = 0; database < counts.length; database++) {
-            if (reset(database)) {
+        counts.forEach((count, database) -> {
+            if (count.getAndSet(0) > 0) {
                 changed.add(database);
             }
-        }
+        });
         return changed;
     }
 }

@@ -4,9 +4,9 @@ package io.meridian.engine.placement;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.memory.MemoryAccount;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +25,8 @@ public final class KeyOwnerships {
     private final MemoryAccount memory;
     // Copy-on-write, because other threads read it.
     private SortedMap<Integer, KeyOwnership> all = Collections.emptySortedMap();
-    // By database; set only if the group does not serve all keys. Every key access checks it, usually just its length.
-    private @Nullable KeyOwnership[] partial = new @Nullable KeyOwnership[0];
+    // Set only if the group does not serve all keys. Every key access checks it.
+    private final DatabaseMap<KeyOwnership> partial = new DatabaseMap<>();
     // The chunks of a partly received batch, by database.
     private final TreeMap<Integer, List<Bytes>> chunks = new TreeMap<>();
 
@@ -42,7 +42,7 @@ public final class KeyOwnerships {
 
     /** The ownership of a database if the group serves only some or none of its keys; otherwise null. */
     public @Nullable KeyOwnership partial(int database) {
-        return database < partial.length ? partial[database] : null;
+        return partial.get(database);
     }
 
     public boolean isAt(int database, KeyOwnership.Stage stage) {
@@ -55,13 +55,23 @@ public final class KeyOwnerships {
         changed.put(database, now);
         all = Collections.unmodifiableSortedMap(changed);
         boolean isPartial = !now.next().groups().equals(List.of(now.group()));
-        if (isPartial && database >= partial.length) {
-            partial = Arrays.copyOf(partial, database + 1);
-        }
-        if (database < partial.length) {
-            partial[database] = isPartial ? now : null;
+        if (isPartial) {
+            partial.put(database, now);
+        } else {
+            var _ = partial.remove(database);
         }
         if (now.stage() != KeyOwnership.Stage.ARRIVING) {
+            var _ = takeChunks(database);
+        }
+    }
+
+    /** Forgets a deleted database. */
+    public void remove(int database) {
+        if (all.containsKey(database)) {
+            SortedMap<Integer, KeyOwnership> changed = new TreeMap<>(all);
+            changed.remove(database);
+            all = Collections.unmodifiableSortedMap(changed);
+            var _ = partial.remove(database);
             var _ = takeChunks(database);
         }
     }

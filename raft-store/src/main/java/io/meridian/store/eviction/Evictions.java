@@ -16,8 +16,12 @@ import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.state.AppliedState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -35,6 +39,9 @@ public final class Evictions {
     /** At most a database's limit divided by this is kept free for retries of refused commands. */
     private static final int KEPT_FREE_DIVISOR = 2;
 
+    /** For how many checks after a write its database is examined every time, since the entry is applied later. */
+    private static final int CHECKS_AFTER_WRITE = 20;
+
     private final MemoryBudget memory;
     private final RandomGenerator random;
     private final LongSupplier excess;
@@ -46,6 +53,13 @@ public final class Evictions {
     // Databases over their limit as of the last tick. Every entry evicts some of their keys.
     private volatile List<Integer> overLimit = List.of();
     private final AtomicBoolean isShrinking = new AtomicBoolean();
+    // Databases that this leader has written to lately, each with its remaining checks. Others are examined in turn.
+    private final Map<Integer, Integer> written = new ConcurrentHashMap<>();
+    // The position in the round over all databases, and the lowest bound for immediateBytesMax that this round and the
+    // previous one found. Guarded by the monitor.
+    private int roundPosition;
+    private long roundBytesMax = Long.MAX_VALUE;
+    private long lastRoundBytesMax = Long.MAX_VALUE;
 
     /** @param excess how many more bytes the group's fullest node holds than this one */
     public Evictions(
@@ -132,6 +146,9 @@ public final class Evictions {
      */
     private boolean planEviction(GroupState group, int database, long bytes, List<Section> sections) {
         EvictionPolicy policy = memory.rules().policyOf(database);
+        if (bytes > 0 && policy.evicts()) {
+            written.put(database, CHECKS_AFTER_WRITE);
+        }
         long used = group.memoryBytes(database);
         long left = memory.freeBytesFor(database, used, freeBytes());
         long slack = memory.slackOf(database);
@@ -229,10 +246,16 @@ public final class Evictions {
         }
     }
 
-    private List<Integer> findOverLimit(GroupState group) {
+    private synchronized List<Integer> findOverLimit(GroupState group) {
+        Set<Integer> examined = new TreeSet<>(overLimit);
+        for (int database : written.keySet()) {
+            examined.add(database);
+            written.computeIfPresent(database, (_, checks) -> checks > 1 ? checks - 1 : null);
+        }
+        roundPosition = group.databases().forEachInSlice(roundPosition, examined::add);
         List<Integer> found = new ArrayList<>();
-        long max = Long.MAX_VALUE;
-        for (int database = 0; database < group.databases(); database++) {
+        long max = roundBytesMax;
+        for (int database : examined) {
             EvictionPolicy policy = memory.rules().policyOf(database);
             long used = policy.evicts() ? group.memoryBytes(database) : 0;
             if (used > 0) {
@@ -243,7 +266,11 @@ public final class Evictions {
                 }
             }
         }
-        immediateBytesMax = max;
+        if (roundPosition == 0) {
+            lastRoundBytesMax = max;
+        }
+        roundBytesMax = roundPosition == 0 ? Long.MAX_VALUE : max;
+        immediateBytesMax = Math.min(max, lastRoundBytesMax);
         return found;
     }
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.eviction;
 
-import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.store.memory.MemoryBudget;
 import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.state.AppliedState;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +21,7 @@ public final class KeyUsageTicker {
     private final AppliedState state;
     private int second = -1;
     private @Nullable MemoryRules appliedRules;
+    private long appliedOverrides;
     private volatile @Nullable ReplicaReads reads;
 
     public KeyUsageTicker(MemoryBudget memory, AppliedState state, RandomGenerator random) {
@@ -44,9 +43,12 @@ public final class KeyUsageTicker {
             group.refreshAccessStamps(seconds % SLICES, SLICES);
         });
         MemoryRules rules = memory.rules();
-        if (!rules.equals(appliedRules)) {
-            applyPolicies(rules);
+        long overrides = rules.overrides().version();
+        if (!rules.equals(appliedRules) || overrides != appliedOverrides) {
+            // A database's policy decides whether a key's last access time or its access frequency is tracked.
+            state.inspectSoon(group -> group.useClock().policies(rules::policyOf));
             appliedRules = rules;
+            appliedOverrides = overrides;
         }
     }
 
@@ -56,12 +58,5 @@ public final class KeyUsageTicker {
         for (int i = 0; i < REPORTS_PER_TICK && known != null && known.hasReceived(); i++) {
             state.inspectSoon(group -> group.applyReportedReads(random.nextLong()));
         }
-    }
-
-    /** A database's policy decides whether a key's last access time or its access frequency is tracked. */
-    private void applyPolicies(MemoryRules rules) {
-        TreeMap<Integer, EvictionPolicy> policies = new TreeMap<>();
-        rules.databases().keySet().forEach(database -> policies.put(database, rules.policyOf(database)));
-        state.inspectSoon(group -> group.useClock().policies(rules.policy(), policies));
     }
 }

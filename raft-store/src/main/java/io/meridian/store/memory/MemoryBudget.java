@@ -40,6 +40,7 @@ public final class MemoryBudget {
 
     private final LongSupplier used;
     private final BooleanSupplier isHeapFull;
+    private final RuleOverrides overrides = new RuleOverrides();
     private volatile MemoryRules rules;
     private volatile boolean areRulesCommon;
     private volatile Lent lent = Lent.NOTHING;
@@ -63,7 +64,7 @@ public final class MemoryBudget {
      * @param isHeapFull see {@link HeapSpace}
      */
     public MemoryBudget(MemoryRules rules, LongSupplier used, BooleanSupplier isHeapFull) {
-        this.rules = rules;
+        this.rules = rules.with(overrides);
         this.areRulesCommon = rules.hasSingleLimit();
         this.used = used;
         this.isHeapFull = isHeapFull;
@@ -75,14 +76,14 @@ public final class MemoryBudget {
 
     /** Sets the rules that leaders apply from now on. */
     public void rules(MemoryRules others) {
-        rules = others;
+        rules = others.with(overrides);
         areRulesCommon = others.hasSingleLimit();
         usedByPayers = 0;
     }
 
     /** Whether {@link #freeBytes} alone suffices, because no database has its own limit or evicts. */
     public boolean hasSingleLimit() {
-        return areRulesCommon;
+        return areRulesCommon && !overrides.isAnyRestrictive();
     }
 
     /** Whether this many more bytes fit. */
@@ -174,7 +175,7 @@ public final class MemoryBudget {
      */
     public void rebalance(Supplier<Map<Integer, Long>> usedByEach) {
         long slack = Math.min(rules.bytesMax(), BYTES_MAX) / SLACK_DIVISOR;
-        if (areRulesCommon || freeBytes() > slack) {
+        if (hasSingleLimit() || freeBytes() > slack) {
             lent = Lent.NOTHING;
             usedByPayers = 0;
             return;

@@ -10,9 +10,11 @@ import java.util.Optional;
  *
  * @param bytesMax the limit for the keys and values of all databases together
  * @param policy the default for databases without their own
- * @param databases per-database rules, by id
+ * @param databases the rules of configured databases, by id
+ * @param overrides the rules of managed databases; only those of a running store have any
  */
-public record MemoryRules(long bytesMax, EvictionPolicy policy, Map<Integer, DatabaseRules> databases) {
+public record MemoryRules(
+        long bytesMax, EvictionPolicy policy, Map<Integer, DatabaseRules> databases, RuleOverrides overrides) {
     private static final DatabaseRules NOTHING = new DatabaseRules(Optional.empty(), Optional.empty());
 
     /**
@@ -21,10 +23,18 @@ public record MemoryRules(long bytesMax, EvictionPolicy policy, Map<Integer, Dat
      * @param bytesMax the limit for its keys and values; empty for the node's
      * @param policy its eviction policy; empty for the node's
      */
-    public record DatabaseRules(Optional<Long> bytesMax, Optional<EvictionPolicy> policy) {}
+    public record DatabaseRules(Optional<Long> bytesMax, Optional<EvictionPolicy> policy) {
+        boolean isRestrictive() {
+            return bytesMax.isPresent() || policy.filter(EvictionPolicy::evicts).isPresent();
+        }
+    }
 
     public MemoryRules {
         databases = Map.copyOf(databases);
+    }
+
+    public MemoryRules(long bytesMax, EvictionPolicy policy, Map<Integer, DatabaseRules> databases) {
+        this(bytesMax, policy, databases, RuleOverrides.NONE);
     }
 
     /** One limit for all databases together, without eviction. */
@@ -33,29 +43,34 @@ public record MemoryRules(long bytesMax, EvictionPolicy policy, Map<Integer, Dat
     }
 
     public MemoryRules withBytesMax(long bytes) {
-        return new MemoryRules(bytes, policy, databases);
+        return new MemoryRules(bytes, policy, databases, overrides);
     }
 
     public MemoryRules withPolicy(EvictionPolicy other) {
-        return new MemoryRules(bytesMax, other, databases);
+        return new MemoryRules(bytesMax, other, databases, overrides);
+    }
+
+    MemoryRules with(RuleOverrides others) {
+        return new MemoryRules(bytesMax, policy, databases, others);
+    }
+
+    private DatabaseRules rulesOf(int database) {
+        DatabaseRules override = overrides.of(database);
+        return override != null ? override : databases.getOrDefault(database, NOTHING);
     }
 
     /** A database's eviction policy. */
     public EvictionPolicy policyOf(int database) {
-        return databases.getOrDefault(database, NOTHING).policy.orElse(policy);
+        return rulesOf(database).policy.orElse(policy);
     }
 
     /** A database's memory limit, in bytes. */
     public long bytesMaxOf(int database) {
-        return Math.min(
-                bytesMax, databases.getOrDefault(database, NOTHING).bytesMax.orElse(bytesMax));
+        return Math.min(bytesMax, rulesOf(database).bytesMax.orElse(bytesMax));
     }
 
-    /** Whether all databases share one limit and none evicts. */
+    /** Whether all databases share one limit and none evicts, apart from the overrides. */
     boolean hasSingleLimit() {
-        return !policy.evicts()
-                && databases.values().stream()
-                        .allMatch(own -> own.bytesMax.isEmpty()
-                                && !own.policy.orElse(policy).evicts());
+        return !policy.evicts() && databases.values().stream().noneMatch(DatabaseRules::isRestrictive);
     }
 }

@@ -208,7 +208,7 @@ public final class AppliedState {
     }
 
     /** For readers of counters only: runs without the lock if an entry holds it for long. */
-    <T> T readCounters(Function<GroupState, T> reader) {
+    public <T> T readCounters(Function<GroupState, T> reader) {
         return tryRead(reader).orElseGet(() -> reader.apply(state));
     }
 
@@ -220,12 +220,12 @@ public final class AppliedState {
     /** Adds the heap bytes of each non-empty database to the map, by database id. */
     public void addMemory(Map<Integer, Long> byDatabase) {
         var _ = readCounters(group -> {
-            for (int database = 0; database < group.databases(); database++) {
+            group.databases().forEach(database -> {
                 long bytes = group.memoryBytes(database);
                 if (bytes > 0) {
                     byDatabase.merge(database, bytes, Long::sum);
                 }
-            }
+            });
             return byDatabase;
         });
     }
