@@ -132,6 +132,12 @@
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>1.87</version>
       </dependency>
+      <!-- Structured Fields (RFC 8941): parses the headers of signed REST requests. -->
+      <dependency>
+        <groupId>org.greenbytes.http</groupId>
+        <artifactId>structured-fields</artifactId>
+        <version>0.4</version>
+      </dependency>
       <!-- SOFAJRaft: the Raft implementation. Our gRPC transport replaces Bolt and its dependencies. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>

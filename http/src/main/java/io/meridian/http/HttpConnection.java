@@ -115,7 +115,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         RequestTarget.query(head.uri()),
                         head.headers(),
                         match.rawParameters(),
-                        Peer.of(context.channel())));
+                        options.peers().apply(context.channel(), head.headers())));
         checkBodySize(accepted, HttpUtil.getContentLength(head, 0L));
         call = accepted;
         if (HttpUtil.is100ContinueExpected(head)) {

@@ -14,6 +14,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.flow.FlowControlHandler;
@@ -25,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -46,9 +48,20 @@ public final class HttpListener implements AutoCloseable {
      * @param timeout how long a client may take to send a request, idle time included, and again to read a response or
      *     a chunk of one
      * @param tls adds the TLS handlers, if any, to a new connection
+     * @param peers finds the client of a request; it may throw an {@link HttpException}
      */
     public record Options(
-            String name, int connectionsMax, Duration timeout, ErrorFormat errors, Consumer<Channel> tls) {}
+            String name,
+            int connectionsMax,
+            Duration timeout,
+            ErrorFormat errors,
+            Consumer<Channel> tls,
+            BiFunction<Channel, HttpHeaders, Peer> peers) {
+        /** The options of a listener without proxies. */
+        public Options(String name, int connectionsMax, Duration timeout, ErrorFormat errors, Consumer<Channel> tls) {
+            this(name, connectionsMax, timeout, errors, tls, (channel, _) -> Peer.of(channel));
+        }
+    }
 
     private final EventLoopGroup loop;
     private final Channel listener;

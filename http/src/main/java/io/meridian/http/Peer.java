@@ -17,6 +17,11 @@ public record Peer(InetSocketAddress remote, InetSocketAddress local, boolean is
         return new Peer(inet(channel.remoteAddress()), inet(channel.localAddress()), isTls);
     }
 
+    /** The same connection, for the client that a trusted proxy has named. */
+    public Peer withRemote(InetSocketAddress client) {
+        return new Peer(client, local, isTls);
+    }
+
     /** Whether the client is on this machine. */
     public boolean isLocal() {
         return !remote.isUnresolved()

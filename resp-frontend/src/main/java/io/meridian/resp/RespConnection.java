@@ -7,10 +7,12 @@ import io.meridian.engine.command.Session.ReplyMode;
 import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RequestBudget;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.netty.buffer.ByteBuf;
@@ -18,7 +20,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -40,6 +42,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private static final long LINGER_MILLIS = 5_000;
 
     private final RespLimits limits;
+    private final ClientOrigins origins;
     private final RespLoop loop;
     private final RespInput input;
     private final BooleanSupplier commandReader = this::processCommands;
@@ -63,8 +66,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     // SKIP suppresses only the reply to the next command.
     private ReplyMode mode = ReplyMode.ON;
 
-    RespConnection(RespLimits limits, RespLoop loop, LoopContext loopContext) {
+    RespConnection(RespLimits limits, ClientOrigins origins, RespLoop loop, LoopContext loopContext) {
         this.limits = limits;
+        this.origins = origins;
         this.loop = loop;
         this.loopContext = loopContext;
         this.input = new RespInput(limits, loop);
@@ -448,6 +452,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
                 }
                 output().scheduleFlush();
             }
+        } else if (event == SslHandshakeCompletionEvent.SUCCESS && session != null) {
+            // The server name is known only now, and may exclude the anonymous database.
+            session.admit(session.access());
+            setAuthenticated(session.login().isAuthenticated());
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -550,7 +558,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     public String remoteAddress() {
         // Other clients call this on their own threads, and the connection may close concurrently.
         ChannelHandlerContext open = context;
-        return open == null ? "" : ClientPort.text(open.channel().remoteAddress());
+        return open == null ? "" : ClientPort.clientText(open.channel());
+    }
+
+    @Override
+    public ClientOrigin origin() {
+        return context == null ? ClientOrigin.UNKNOWN : origins.of(context.channel());
     }
 
     @Override
@@ -565,15 +578,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
             // After a close, each unwritten buffer fails separately.
             return;
         }
-        if (cause instanceof java.io.IOException) {
-            LOG.debug("{}: {}", remoteAddress(), cause.toString());
-        } else if (cause instanceof DecoderException) {
-            // A TLS decoding error is also the client's fault. Omit its message, which contains the input and so may
-            // contain a password.
-            LOG.debug("{}: {}", remoteAddress(), cause.getClass());
-        } else {
-            LOG.error("closing the connection from {} after an internal error", remoteAddress(), cause);
-        }
+        ConnectionFaults.log(remoteAddress(), cause);
         var _ = ctx.close();
     }
 

@@ -3,6 +3,7 @@ package io.meridian.resp;
 
 import io.meridian.engine.Errors;
 import io.meridian.router.Router;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.listener.FinalResponse;
@@ -41,6 +42,7 @@ public final class RespServer implements AutoCloseable {
     private final RespLimits limits;
     private final Map<EventLoop, RespLoop> loops = new ConcurrentHashMap<>();
     private final InputBudget inputBudget;
+    private final ClientOrigins origins;
     private final ClientPort port;
 
     /**
@@ -57,11 +59,13 @@ public final class RespServer implements AutoCloseable {
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
             ClientTls tls,
+            ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
         this.router = router;
         this.limits = limits;
         this.inputBudget = inputBudget;
+        this.origins = origins;
         this.port = new ClientPort(
                 new ServerBootstrap()
                         .group(loops)
@@ -72,6 +76,7 @@ public final class RespServer implements AutoCloseable {
                                 ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 * 1024, 256 * 1024)),
                 address,
                 tls,
+                origins.proxies(),
                 limits.connectionsMax(),
                 router.counters(),
                 new ClientPort.Protocol(
@@ -84,7 +89,7 @@ public final class RespServer implements AutoCloseable {
     private void initConnection(Channel channel) {
         RespLoop loop =
                 loops.computeIfAbsent(channel.eventLoop(), _ -> new RespLoop(inputBudget, router.requestBudget()));
-        channel.pipeline().addLast(new RespConnection(limits, loop, router.loopContext(channel.eventLoop())));
+        channel.pipeline().addLast(new RespConnection(limits, origins, loop, router.loopContext(channel.eventLoop())));
     }
 
     public InetSocketAddress address() {

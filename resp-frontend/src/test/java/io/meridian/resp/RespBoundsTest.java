@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.meridian.engine.Reply;
 import io.meridian.router.LoopContext;
 import io.meridian.router.common.Frontend;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.testing.SingleNode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -254,7 +255,7 @@ class RespBoundsTest {
                 @Override
                 protected void initChannel(Channel opened) {
                     loopContext[0] = node.router().loopContext(opened.eventLoop());
-                    connection[0] = new RespConnection(RespFixture.LIMITS, loop, loopContext[0]);
+                    connection[0] = new RespConnection(RespFixture.LIMITS, ClientOrigins.DIRECT, loop, loopContext[0]);
                     opened.pipeline().addLast(connection[0]);
                 }
             });

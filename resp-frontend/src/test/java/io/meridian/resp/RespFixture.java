@@ -2,6 +2,7 @@
 package io.meridian.resp;
 
 import io.meridian.engine.Args;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
 import io.netty.channel.EventLoopGroup;
@@ -43,6 +44,7 @@ final class RespFixture implements AutoCloseable {
                     loops,
                     Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
                     tls,
+                    ClientOrigins.DIRECT,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,6 +4,7 @@ package io.meridian.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
@@ -418,6 +419,7 @@ class RespServerTest {
                             loops,
                             NioServerSocketChannel.class,
                             ClientTls.NONE,
+                            ClientOrigins.DIRECT,
                             resp.server().address()))
                     .isInstanceOf(BindException.class)
                     .hasMessageStartingWith("RESP cannot listen on /127.0.0.1:");

@@ -2,6 +2,7 @@
 package io.meridian.resp;
 
 import io.meridian.router.Router;
+import io.meridian.router.listener.ClientOrigins;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -29,6 +30,7 @@ final class SlowChannel extends EmbeddedChannel {
                 opened.pipeline()
                         .addLast(new RespConnection(
                                 limits,
+                                ClientOrigins.DIRECT,
                                 new RespLoop(budget, router.requestBudget()),
                                 router.loopContext(opened.eventLoop())));
             }

@@ -3,6 +3,7 @@ package io.meridian.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.testing.SingleNode;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -55,6 +56,7 @@ class UnauthenticatedClientTest {
             protected void initChannel(Channel opened) {
                 connection[0] = new RespConnection(
                         RespFixture.LIMITS,
+                        ClientOrigins.DIRECT,
                         new RespLoop(
                                 new InputBudget(1 << 20, 1 << 20), node.router().requestBudget()),
                         node.router().loopContext(opened.eventLoop()));

@@ -67,7 +67,7 @@ final class CommandExchange {
             parsed = ParsedCommands.none(RestFormat.of(request.path(), request.headers()));
             Access opened = RequestSettings.access(request, connection);
             access = opened;
-            session.admit(Optional.of(opened));
+            connection.admit(request, opened);
             session.beginRequest();
             RequestSettings.applyConsistency(request, opened, connection, session);
             RequestSettings.applyTrace(request, session);

@@ -21,6 +21,7 @@ import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.StrictRequestDecoder;
 import io.meridian.rest.transport.Timeouts;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -141,6 +142,14 @@ final class RequestAssembler {
     private void readHead(HttpRequest request) {
         timeouts.onHeader();
         bodyLength = 0;
+        ClientOrigin origin;
+        try {
+            origin = connection.originOf(request.headers());
+        } catch (IllegalArgumentException malformed) {
+            head = RestRequest.ofUnauthenticated(request);
+            refuse(HttpResponseStatus.BAD_REQUEST, "ERR " + malformed.getMessage());
+            return;
+        }
         String path = RequestTarget.path(request.uri());
         Routes.Match match = server.routes().find(request.method(), path);
         boolean isCommand = match == null && RestPaths.COMMAND_METHODS.contains(request.method());
@@ -153,14 +162,15 @@ final class RequestAssembler {
         }
         buffersBody = access.isPresent() || (match != null && match.route().isAuthenticated());
         bodyBytesMax = server.limits().bodyBytesMax();
-        RestRequest kept = buffersBody ? RestRequest.of(request, access) : RestRequest.ofUnauthenticated(request);
+        RestRequest kept =
+                buffersBody ? RestRequest.of(request, access, origin) : RestRequest.ofUnauthenticated(request);
         head = kept;
         if (!hasSupportedFraming(request.headers())) {
             refuse(HttpResponseStatus.BAD_REQUEST, "ERR malformed HTTP request: unsupported Transfer-Encoding");
             return;
         }
         if (isCommand && !buffersBody) {
-            RequestSettings.audit(refusal, connection);
+            RequestSettings.audit(refusal, origin, connection);
             refuse(RestErrors.statusOf(refusal), refusal.line());
             return;
         }
@@ -168,7 +178,7 @@ final class RequestAssembler {
             refuse(HttpResponseStatus.TOO_MANY_REQUESTS, "ERR too many concurrent requests without a token");
             return;
         }
-        if (match != null && !acceptRoute(match, kept, request.uri())) {
+        if (match != null && !acceptRoute(match, kept, request.uri(), origin)) {
             return;
         }
         long length = HttpUtil.getContentLength(request, 0L);
@@ -185,7 +195,7 @@ final class RequestAssembler {
     }
 
     /** Authenticates a request that matched a route. Returns false if it was refused. */
-    private boolean acceptRoute(Routes.Match match, RestRequest kept, String target) {
+    private boolean acceptRoute(Routes.Match match, RestRequest kept, String target, ClientOrigin origin) {
         Route route = match.route();
         int max = RestRequest.UNAUTHENTICATED_TEXT_MAX;
         if (!route.isAuthenticated() && RequestTarget.query(target).length() > max) {
@@ -197,7 +207,12 @@ final class RequestAssembler {
             return false;
         }
         Request routed = new Request(
-                kept.method(), kept.path(), kept.query(), kept.headers(), match.rawParameters(), connection.peer());
+                kept.method(),
+                kept.path(),
+                kept.query(),
+                kept.headers(),
+                match.rawParameters(),
+                connection.peer(origin));
         try {
             head = kept.routedTo(Call.accept(route, routed));
         } catch (RuntimeException rejected) {

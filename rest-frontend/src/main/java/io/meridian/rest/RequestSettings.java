@@ -13,6 +13,7 @@ import io.meridian.router.acl.Credentials;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.stats.SessionTraces;
 import io.netty.util.AsciiString;
 import java.util.Optional;
@@ -42,16 +43,16 @@ final class RequestSettings {
         } catch (CommandException unavailable) {
             refusal = unavailable.reply();
         }
-        audit(refusal, connection);
+        audit(refusal, request.origin(), connection);
         connection.closeAfterCurrentRequest();
         throw new RestException(RestErrors.statusOf(refusal), refusal.line());
     }
 
     /** Audits a failed authentication. The path is omitted, because it contains keys and values. */
-    static void audit(Reply.Failure refusal, RestConnection connection) {
+    static void audit(Reply.Failure refusal, ClientOrigin origin, RestConnection connection) {
         if (refusal.equals(RestErrors.UNAUTHORIZED)) {
             Audit audit = connection.server().router().counters().audit();
-            audit.record(AuditEvent.deniedLogin("", connection.remoteAddress(), "HTTP request"));
+            audit.record(AuditEvent.deniedLogin("", origin.addressText(), "HTTP request"));
         }
     }
 

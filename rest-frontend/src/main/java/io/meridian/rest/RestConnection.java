@@ -17,21 +17,28 @@ import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.Timeouts;
 import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
+import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.consistency.ReadConsistency;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
+import io.meridian.router.listener.Proxies;
 import io.meridian.router.stats.Traffic;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +70,9 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private long queuedBytes;
     private @Nullable ChannelHandlerContext context;
     private @Nullable RouterSession session;
+    private ClientOrigin connectionOrigin = ClientOrigin.UNKNOWN;
+    // The origin of the request whose access the session has. Behind a proxy, each request may have another.
+    private volatile ClientOrigin origin = ClientOrigin.UNKNOWN;
     private @Nullable CommandExchange running;
     /** Whether the current request is served by a {@link RouteExchange}; then {@link #running} is null. */
     private boolean isRouting;
@@ -101,6 +111,8 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
+        connectionOrigin = server.origins().of(ctx.channel()).withUnsigned(true);
+        origin = connectionOrigin;
         session = loopContext.open(Frontend.REST, this);
     }
 
@@ -423,8 +435,29 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return context == null;
     }
 
-    Peer peer() {
-        return Peer.of(Objects.requireNonNull(context).channel());
+    /** Throws IllegalArgumentException if a trusted proxy has sent an invalid address. */
+    ClientOrigin originOf(HttpHeaders headers) {
+        ClientOrigins origins = server.origins();
+        return origins.dependsOnHeaders(connectionOrigin)
+                ? origins.ofRequest(
+                        connectionOrigin, headers.getAll(Proxies.FORWARDED_FOR), headers.getAll(HttpHeaderNames.HOST))
+                : connectionOrigin;
+    }
+
+    Peer peer(ClientOrigin of) {
+        Peer socket = Peer.of(Objects.requireNonNull(context).channel());
+        return socket.withRemote(Objects.requireNonNullElse(of.address(), socket.remote()));
+    }
+
+    /** Gives the session to the client of a request. */
+    void admit(RestRequest request, Access access) {
+        origin = request.origin();
+        Objects.requireNonNull(session).admit(Optional.of(access));
+    }
+
+    @Override
+    public ClientOrigin origin() {
+        return origin;
     }
 
     /** Notifies the wire that a request's commands are about to run. */
@@ -487,13 +520,12 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
 
     @Override
     public String remoteAddress() {
-        // Other clients call this on their own threads, and the connection may close concurrently.
-        ChannelHandlerContext open = context;
-        return open == null ? "" : ClientPort.text(open.channel().remoteAddress());
+        return origin.addressText();
     }
 
     @Override
     public String localAddress() {
+        // Other clients call this on their own threads, and the connection may close concurrently.
         ChannelHandlerContext open = context;
         return open == null ? "" : ClientPort.text(open.channel().localAddress());
     }

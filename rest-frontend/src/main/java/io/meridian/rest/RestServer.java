@@ -25,6 +25,7 @@ import io.meridian.rest.transport.Timeouts;
 import io.meridian.rest.transport.UnsentResponseBudget;
 import io.meridian.router.LoopContext;
 import io.meridian.router.Router;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -68,6 +69,7 @@ public final class RestServer implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Map<EventLoop, JsonReplies> writers = new ConcurrentHashMap<>();
     private final Map<EventExecutor, OpenEventStreams> eventStreams = new ConcurrentHashMap<>();
+    private final ClientOrigins origins;
     private final ClientPort port;
     // The connections' event loops read this, so it is set before they are notified.
     private volatile State state = State.SERVING;
@@ -113,9 +115,10 @@ public final class RestServer implements AutoCloseable {
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
             ClientTls tls,
+            ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
-        this(router, limits, System::nanoTime, health, routes, resp, loops, channelType, tls, address);
+        this(router, limits, System::nanoTime, health, routes, resp, loops, channelType, tls, origins, address);
     }
 
     /**
@@ -133,6 +136,7 @@ public final class RestServer implements AutoCloseable {
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
             ClientTls tls,
+            ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
         this.router = router;
@@ -147,6 +151,7 @@ public final class RestServer implements AutoCloseable {
         }
         this.routes = BuiltInRoutes.of(health).and(routes);
         this.resp = resp;
+        this.origins = origins;
         this.port = new ClientPort(
                 new ServerBootstrap()
                         .group(loops)
@@ -160,6 +165,7 @@ public final class RestServer implements AutoCloseable {
                                 ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(16 * 1024, 48 * 1024)),
                 address,
                 tls,
+                origins.proxies(),
                 limits.connectionsMax(),
                 router.counters(),
                 new ClientPort.Protocol(
@@ -240,6 +246,10 @@ public final class RestServer implements AutoCloseable {
 
     Router router() {
         return router;
+    }
+
+    ClientOrigins origins() {
+        return origins;
     }
 
     Routes routes() {

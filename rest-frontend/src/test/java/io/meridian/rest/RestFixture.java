@@ -10,6 +10,7 @@ import io.meridian.resp.HalfCloseEpoll;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Frontend;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.SilentConnection;
@@ -91,6 +92,7 @@ public final class RestFixture implements AutoCloseable {
                     loops,
                     Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
                     tls,
+                    ClientOrigins.DIRECT,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (BindException e) {
             throw new AssertionError(e);

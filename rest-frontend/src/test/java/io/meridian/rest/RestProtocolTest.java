@@ -8,6 +8,7 @@ import io.meridian.http.Routes;
 import io.meridian.rest.HttpPeer.Answer;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestRequest;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.SingleNode;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -564,6 +565,7 @@ class RestProtocolTest {
                             loops,
                             NioServerSocketChannel.class,
                             ClientTls.NONE,
+                            ClientOrigins.DIRECT,
                             rest.server().address()))
                     .isInstanceOf(BindException.class)
                     .hasMessageStartingWith("REST cannot listen on /127.0.0.1:");

@@ -14,6 +14,11 @@ public interface Connection {
 
     String localAddress();
 
+    /** What a database checks besides the credential. Over HTTP it is that of the last request with commands. */
+    default ClientOrigin origin() {
+        return ClientOrigin.UNKNOWN;
+    }
+
     /** Closes the connection after the pending replies are written. */
     void closeAfterReply();
 

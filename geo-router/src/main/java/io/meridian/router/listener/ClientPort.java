@@ -38,6 +38,7 @@ public final class ClientPort implements AutoCloseable {
     private static final long LINGER_MILLIS = 500;
 
     private final ClientTls tls;
+    private final Proxies proxies;
     private final IntSupplier connectionsMax;
     private final Counters counters;
     private final Protocol protocol;
@@ -69,11 +70,13 @@ public final class ClientPort implements AutoCloseable {
             ServerBootstrap sockets,
             InetSocketAddress address,
             ClientTls tls,
+            Proxies proxies,
             IntSupplier connectionsMax,
             Counters counters,
             Protocol protocol)
             throws BindException {
         this.tls = tls;
+        this.proxies = proxies;
         this.connectionsMax = connectionsMax;
         this.counters = counters;
         this.protocol = protocol;
@@ -116,6 +119,7 @@ public final class ClientPort implements AutoCloseable {
             var _ = channel.close();
             return;
         }
+        proxies.install(channel);
         tls.install(channel, protocol.needsTls());
         protocol.serve().accept(channel);
     }
@@ -137,6 +141,7 @@ public final class ClientPort implements AutoCloseable {
             rejecting.decrementAndGet();
             end.cancel(false);
         });
+        proxies.install(channel);
         tls.install(channel, protocol.needsTls());
         protocol.reject().accept(channel);
     }
@@ -148,6 +153,12 @@ public final class ClientPort implements AutoCloseable {
     /** Formats one end of a connection, as {@code "127.0.0.1:51312"} or {@code "[::1]:51312"}. */
     public static String text(SocketAddress end) {
         return end instanceof InetSocketAddress inet ? NetUtil.toSocketAddressString(inet) : String.valueOf(end);
+    }
+
+    /** Like {@link #text}, for the client of a connection, even if it is behind a proxy. */
+    public static String clientText(Channel channel) {
+        InetSocketAddress client = Proxies.addressOf(channel);
+        return client == null ? "" : text(client);
     }
 
     /** The number of connected clients, excluding those being rejected. */

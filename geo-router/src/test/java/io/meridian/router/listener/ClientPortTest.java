@@ -33,6 +33,7 @@ final class ClientPortTest {
                         new ServerBootstrap().group(loops).channel(NioServerSocketChannel.class),
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         ClientTls.NONE,
+                        Proxies.NONE,
                         () -> 10,
                         new Counters(AllCommands.TABLE),
                         protocol);

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.http.Call;
 import io.meridian.http.RequestTarget;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param path undecoded, with one character per byte
  * @param query without the question mark; empty if there is none
  * @param access the access that the token grants, for a request that carries commands
+ * @param origin where an authenticated request comes from
  * @param keepAlive whether the connection stays open after the response
  * @param isHttp10 whether the request is HTTP/1.0, where keep-alive must be confirmed by a header
  * @param refusal the response to a rejected request; otherwise null
@@ -35,6 +37,7 @@ public record RestRequest(
         HttpHeaders headers,
         Body body,
         Optional<Access> access,
+        ClientOrigin origin,
         boolean keepAlive,
         boolean isHttp10,
         @Nullable RestResponse refusal,
@@ -60,7 +63,7 @@ public record RestRequest(
     }
 
     /** Creates an authenticated request from its head. The body is added later. */
-    public static RestRequest of(HttpRequest request, Optional<Access> access) {
+    public static RestRequest of(HttpRequest request, Optional<Access> access, ClientOrigin origin) {
         return new RestRequest(
                 request.method(),
                 RequestTarget.path(request.uri()),
@@ -68,6 +71,7 @@ public record RestRequest(
                 request.headers(),
                 Body.EMPTY,
                 access,
+                origin,
                 HttpUtil.isKeepAlive(request),
                 request.protocolVersion().equals(HttpVersion.HTTP_1_0),
                 null,
@@ -95,6 +99,7 @@ public record RestRequest(
                 kept,
                 Body.EMPTY,
                 Optional.empty(),
+                ClientOrigin.UNKNOWN,
                 HttpUtil.isKeepAlive(request),
                 request.protocolVersion().equals(HttpVersion.HTTP_1_0),
                 null,
@@ -112,11 +117,22 @@ public record RestRequest(
         return content.isEmpty()
                 ? this
                 : new RestRequest(
-                        method, path, query, headers, new Body(content), access, keepAlive, isHttp10, refusal, call);
+                        method,
+                        path,
+                        query,
+                        headers,
+                        new Body(content),
+                        access,
+                        origin,
+                        keepAlive,
+                        isHttp10,
+                        refusal,
+                        call);
     }
 
     public RestRequest routedTo(Call accepted) {
-        return new RestRequest(method, path, query, headers, body, access, keepAlive, isHttp10, refusal, accepted);
+        return new RestRequest(
+                method, path, query, headers, body, access, origin, keepAlive, isHttp10, refusal, accepted);
     }
 
     /** Whether the client presented valid credentials, which entitles it to more memory. */
@@ -125,12 +141,24 @@ public record RestRequest(
     }
 
     public RestRequest withoutBody() {
-        return new RestRequest(method, path, query, headers, Body.EMPTY, access, keepAlive, isHttp10, refusal, call);
+        return new RestRequest(
+                method, path, query, headers, Body.EMPTY, access, origin, keepAlive, isHttp10, refusal, call);
     }
 
     /** Returns this request as a rejected one, which is the last of its connection. */
     public RestRequest refused(RestResponse response) {
-        return new RestRequest(method, "", "", headers, Body.EMPTY, Optional.empty(), false, false, response, null);
+        return new RestRequest(
+                method,
+                "",
+                "",
+                headers,
+                Body.EMPTY,
+                Optional.empty(),
+                ClientOrigin.UNKNOWN,
+                false,
+                false,
+                response,
+                null);
     }
 
     /** Creates a placeholder for a request that could not be parsed, which is the last of its connection. */
@@ -142,6 +170,7 @@ public record RestRequest(
                 EmptyHttpHeaders.INSTANCE,
                 Body.EMPTY,
                 Optional.empty(),
+                ClientOrigin.UNKNOWN,
                 false,
                 false,
                 refusal,

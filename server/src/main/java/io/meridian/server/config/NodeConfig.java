@@ -41,6 +41,7 @@ public record NodeConfig(
         int eventLoops,
         Optional<AccessToken> peerSecret,
         Optional<TlsSettings> tls,
+        AccessSettings access,
         Optional<BackupSettings> backup,
         AdminSettings admin,
         LoggingSettings logging) {

@@ -13,6 +13,7 @@ import io.meridian.metadata.Quota;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Seeding;
+import io.meridian.metadata.TimeLimits;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.User;
 import io.meridian.metadata.VoteBalancer;
@@ -102,6 +103,7 @@ final class NodeConfigBuilder {
         tokens.read((path, message) -> warn(warnings, path, message));
         LikelyMistakes.find(values, folder, (path, message) -> warn(warnings, path, message));
         BackupSettingsReader.check(values, this::report);
+        AccessSettings.check(values, this::report);
         if (values.get(Settings.SESSION_WAIT).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {
             report(Settings.SESSION_WAIT.name(), "must be shorter than 'timeouts.request'");
         }
@@ -354,7 +356,8 @@ final class NodeConfigBuilder {
                     Settings.ANONYMOUS_DATABASE.name(),
                     "'" + anonymous.get() + "' is not one of the databases"
                             + Suggestion.nearest(anonymous.get(), databases));
-        } else if (anonymous.isPresent() && !isLoopback(values.get(Settings.LISTEN_RESP))) {
+        } else if (anonymous.isPresent()
+                && (!isLoopback(values.get(Settings.LISTEN_RESP)) || AccessSettings.isRespProxied(values))) {
             exposed(
                     warnings,
                     Settings.ANONYMOUS_DATABASE.name(),
@@ -409,6 +412,7 @@ final class NodeConfigBuilder {
                 eventLoops == 0 ? Runtime.getRuntime().availableProcessors() : eventLoops,
                 tokens.peerSecret(),
                 tls(),
+                AccessSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));
@@ -488,7 +492,11 @@ final class NodeConfigBuilder {
                         values.find(DatabaseSettings.CONNECTIONS, name),
                         values.find(DatabaseSettings.REQUEST_BYTES, name),
                         values.find(DatabaseSettings.REPLY_BYTES, name)),
-                users);
+                users,
+                AccessSettings.policyOf(values, name),
+                TimeLimits.NONE,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private Seeding seeding() {

@@ -10,6 +10,7 @@ import io.meridian.resp.RespWriter;
 import io.meridian.rest.RestServer;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.Router;
+import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.server.admin.Health;
 import io.meridian.server.config.NodeConfig;
@@ -54,6 +55,7 @@ record Frontends(
                 shared.loops().group(),
                 shared.loops().channelType(),
                 certificates.map(Certificates::forResp).orElse(ClientTls.NONE),
+                new ClientOrigins(config.access().resp(), config.access().domain()),
                 address);
     }
 
@@ -67,6 +69,7 @@ record Frontends(
                 shared.loops().group(),
                 shared.loops().channelType(),
                 certificates.map(Certificates::forHttp).orElse(ClientTls.NONE),
+                new ClientOrigins(config.access().rest(), config.access().domain()),
                 address);
     }
 

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.listener;
+
+import io.meridian.router.common.ClientOrigin;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+
+/**
+ * Determines the {@link ClientOrigin} of one listener's clients. Safe for any thread.
+ *
+ * @param domain the wildcard domain in lower case, below which each database has the endpoint {@code name.domain}
+ */
+public record ClientOrigins(Proxies proxies, Optional<String> domain) {
+    /** For a listener without proxies or a wildcard domain. */
+    public static final ClientOrigins DIRECT = new ClientOrigins(Proxies.NONE, Optional.empty());
+
+    /** The origin of a connection or of an HTTP/2 stream. The server name is known only after the TLS handshake. */
+    public ClientOrigin of(Channel channel) {
+        List<String> endpoints = new ArrayList<>();
+        for (Channel each = channel; each != null && domain.isPresent(); each = each.parent()) {
+            SslHandler tls = each.pipeline().get(SslHandler.class);
+            if (tls != null
+                    && tls.handshakeFuture().isSuccess()
+                    && tls.engine().getSession() instanceof ExtendedSSLSession session) {
+                for (SNIServerName name : session.getRequestedServerNames()) {
+                    if (name instanceof SNIHostName host) {
+                        addEndpoint(host.getAsciiName(), endpoints);
+                    }
+                }
+            }
+        }
+        return new ClientOrigin(Proxies.addressOf(channel), endpoints, false);
+    }
+
+    /** Whether the headers of a request can change the origin of this connection. */
+    public boolean dependsOnHeaders(ClientOrigin connection) {
+        return domain.isPresent() || proxies.forwardsRequests(connection.address());
+    }
+
+    /**
+     * The origin of one HTTP request. Throws like {@link Proxies#clientOf}.
+     *
+     * @param hosts the values of its Host headers and of its :authority
+     */
+    public ClientOrigin ofRequest(ClientOrigin connection, List<String> forwardedFor, List<String> hosts) {
+        List<String> endpoints = new ArrayList<>(connection.endpoints());
+        for (String host : hosts) {
+            int colon = host.indexOf(':');
+            addEndpoint(colon < 0 ? host : host.substring(0, colon), endpoints);
+        }
+        InetSocketAddress peer = connection.address();
+        return new ClientOrigin(
+                peer == null ? null : proxies.clientOf(peer, forwardedFor), endpoints, connection.isUnsigned());
+    }
+
+    /**
+     * Adds the database that a host name stands for, if any. Whether that database exists does not matter, so that a
+     * tenant cannot probe for names.
+     */
+    private void addEndpoint(String host, List<String> endpoints) {
+        int dot = host.indexOf('.');
+        int end = host.endsWith(".") ? host.length() - 1 : host.length();
+        if (domain.isPresent()
+                && dot > 0
+                && end - dot - 1 == domain.get().length()
+                && host.regionMatches(true, dot + 1, domain.get(), 0, end - dot - 1)) {
+            endpoints.add(host.substring(0, dot).toLowerCase(Locale.ROOT));
+        }
+    }
+}

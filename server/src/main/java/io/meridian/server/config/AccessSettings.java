@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.metadata.AccessPolicy;
+import io.meridian.metadata.AddressList;
+import io.meridian.metadata.Names;
+import io.meridian.router.listener.Proxies;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The settings for allow-lists, trusted proxies and the wildcard domain.
+ *
+ * @param resp the proxies in front of the RESP port; likewise {@code rest} and {@code console}
+ * @param domain in lower case; a database's endpoint is {@code name.domain}
+ */
+public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Optional<String> domain) {
+    /** A host name has at most 253 characters, of which a database's name and its dot may take 64. */
+    private static final int DOMAIN_CHARS_MAX = 189;
+
+    private static final SettingType<AddressList> ADDRESSES = new SettingType<>(
+            "1 to " + AddressList.ENTRIES_MAX + " IP addresses or CIDR blocks separated by commas, like "
+                    + "192.0.2.7, 10.0.0.0/8, 2001:db8::/32",
+            AddressList::parse,
+            false);
+    private static final SettingType<Proxies.Mode> HTTP_MODE = SettingType.oneOf(Proxies.Mode.class);
+    private static final SettingType<Proxies.Mode> TCP_MODE =
+            new SettingType<>("one of none, proxy-protocol", AccessSettings::parseTcpMode, false);
+
+    static final Setting<AddressList> ALLOWED_IPS = Setting.optional(
+            "databases.<database>.allowed-ips",
+            ADDRESSES,
+            "The only addresses from which clients may use this database; see [access.md](access.md). "
+                    + "Use the same value on all nodes. If unset, every address is allowed.");
+    static final Setting<AddressList> TRUSTED = Setting.optional(
+            "proxies.trusted",
+            ADDRESSES,
+            "The proxies that may pass on their clients' addresses; see [access.md](access.md#proxies). "
+                    + "Any other peer counts as a client itself.");
+    static final Setting<Proxies.Mode> RESP = Setting.withDefault(
+            "proxies.resp",
+            TCP_MODE,
+            "none",
+            "How trusted proxies pass on addresses at `listen.resp`. With `proxy-protocol`, each of "
+                    + "their connections must start with a PROXY header, version 1 or 2.");
+    static final Setting<Proxies.Mode> REST = Setting.withDefault(
+            "proxies.rest",
+            HTTP_MODE,
+            "none",
+            "The same for `listen.rest`. Choose `x-forwarded-for` only if every trusted proxy appends "
+                    + "to that header.");
+    static final Setting<Proxies.Mode> CONSOLE =
+            Setting.withDefault("proxies.console", HTTP_MODE, "none", "The same for `listen.console`.");
+    static final Setting<String> DOMAIN = Setting.optional(
+            "management.domain",
+            new SettingType<>(
+                    "a domain name without a wildcard, like db.example.com", AccessSettings::parseDomain, false),
+            "The wildcard domain below which each database has the endpoint `<name>.<domain>`. A client "
+                    + "whose `Host` header or TLS server name is the endpoint of another database is refused. "
+                    + "If unset, the token alone selects the database.");
+
+    /** In documentation order. */
+    static final List<Setting<?>> ALL = List.of(ALLOWED_IPS, TRUSTED, RESP, REST, CONSOLE, DOMAIN);
+
+    static AccessSettings of(Values values) {
+        AddressList trusted = values.find(TRUSTED).orElse(AddressList.EMPTY);
+        return new AccessSettings(
+                new Proxies(values.get(RESP), trusted),
+                new Proxies(values.get(REST), trusted),
+                new Proxies(values.get(CONSOLE), trusted),
+                values.find(DOMAIN));
+    }
+
+    static AccessPolicy policyOf(Values values, String database) {
+        return new AccessPolicy(values.find(ALLOWED_IPS, database).orElse(AddressList.EMPTY), false);
+    }
+
+    /** Reports settings that have no effect without each other, because an allow-list would then see the proxy. */
+    static void check(Values values, BiConsumer<String, String> report) {
+        List<Setting<Proxies.Mode>> proxied = List.of(RESP, REST, CONSOLE).stream()
+                .filter(listener -> values.get(listener) != Proxies.Mode.NONE)
+                .toList();
+        if (!values.has(TRUSTED)) {
+            proxied.forEach(listener -> report.accept(listener.name(), "needs 'proxies.trusted'"));
+        } else if (proxied.isEmpty()) {
+            report.accept(TRUSTED.name(), "has no effect: set 'proxies.resp', 'proxies.rest' or 'proxies.console'");
+        }
+    }
+
+    /** Whether clients on other machines may reach the RESP port even if it listens on loopback. */
+    static boolean isRespProxied(Values values) {
+        return values.get(RESP) != Proxies.Mode.NONE;
+    }
+
+    private static Proxies.Mode parseTcpMode(String text) {
+        Proxies.Mode mode = HTTP_MODE.parser().apply(text);
+        if (mode == Proxies.Mode.X_FORWARDED_FOR) {
+            throw new IllegalArgumentException(text);
+        }
+        return mode;
+    }
+
+    private static String parseDomain(String text) {
+        String domain = text.toLowerCase(Locale.ROOT);
+        if (domain.length() > DOMAIN_CHARS_MAX
+                || !Arrays.stream(domain.split("\\.", -1)).allMatch(Names::isName)
+                || domain.matches("[0-9.]+")) {
+            throw new IllegalArgumentException(text);
+        }
+        return domain;
+    }
+}
