@@ -44,12 +44,22 @@ final class LearnerPlacement {
             group.voters().forEach(voter -> counts.merge(voter, 1, Integer::sum));
             record.getLearnersList().stream()
                     .map(NodeId::new)
-                    .filter(node -> isLimited(node) && !edited.isLeaving(node) && !group.isVoter(node))
+                    .filter(node -> isLimited(node) && isCovered(group, node))
+                    .filter(node -> !edited.isLeaving(node) && !group.isVoter(node))
                     .forEach(node -> add(group, node));
         }
         for (Region region : edited.regions()) {
-            edited.replicasMax(region.id()).ifPresent(max -> edited.groups().forEach(group -> fit(group, region, max)));
+            edited.replicasMax(region.id())
+                    .ifPresent(max -> groupsIn(region.id()).forEach(group -> fit(group, region, max)));
         }
+    }
+
+    private List<Group> groupsIn(RegionId region) {
+        return edited.groups().stream().filter(group -> group.covers(region)).toList();
+    }
+
+    private boolean isCovered(Group group, NodeId node) {
+        return edited.regionOf(node.name()).filter(group::covers).isPresent();
     }
 
     private boolean isLimited(NodeId node) {
@@ -113,7 +123,7 @@ final class LearnerPlacement {
         boolean hasMoved = true;
         while (hasMoved) {
             hasMoved = false;
-            for (Group group : edited.groups()) {
+            for (Group group : groupsIn(region)) {
                 Optional<NodeId> giver =
                         nodes.stream().filter(of(group)::contains).max(Comparator.comparingInt(this::count));
                 Optional<NodeId> taker = nodes.stream()
@@ -154,8 +164,10 @@ final class LearnerPlacement {
             record.clearOutgoing();
             for (NodeAddress address : edited.nodes()) {
                 NodeId node = address.id();
-                boolean has =
-                        !isLimited(node) || group.isVoter(node) || of(group).contains(node);
+                boolean has = group.isVoter(node)
+                        || (!group.isStarting()
+                                && isCovered(group, node)
+                                && (!isLimited(node) || of(group).contains(node)));
                 if (!has && hadReplica(group, node)) {
                     record.addOutgoing(node.name());
                 } else if (has && !hadReplica(group, node) && isKnown(group, node) && isReachable.test(node)) {

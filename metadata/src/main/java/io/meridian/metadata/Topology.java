@@ -12,6 +12,7 @@ import io.meridian.proto.Lineage;
 import io.meridian.proto.MoveRecord;
 import io.meridian.proto.NodeRecord;
 import io.meridian.proto.TopologyRecord;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,15 +24,18 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All regions, nodes and groups of a cluster.
  *
  * <p>Immutable. In the initial topology, built from the configuration, each region has the groups that {@link Seeding}
- * specifies. {@link TopologyEdit} creates later versions. Every node has a replica of every group, unless its region
- * has a {@linkplain #replicasMax replica limit}.
+ * specifies. {@link TopologyEdit} creates later versions. Every node has a replica of every group that
+ * {@linkplain Group#covers covers} its region, unless the region has a {@linkplain #replicasMax replica limit}.
  */
 public final class Topology {
     private final TopologyRecord record;
@@ -39,6 +43,8 @@ public final class Topology {
     private final SequencedMap<GroupId, Group> groups = new LinkedHashMap<>();
     private final Map<String, RegionId> regionByName = new HashMap<>();
     private final Map<GroupId, NodeId> leaders = new HashMap<>();
+    // By database id. Built on first use, because edits create many topologies that never need it.
+    private volatile @Nullable Map<Integer, ByteString> layouts;
 
     /** Creates an initial topology with one group per region. */
     public Topology(String cluster, List<Region> regions) {
@@ -72,13 +78,29 @@ public final class Topology {
             }
             GroupId id = GroupId.parse(group.getId());
             Set<String> named = namedLearnersOf(group);
+            Set<RegionId> regions =
+                    group.getRegionsList().stream().map(RegionId::new).collect(Collectors.toSet());
+            // A group bootstraps only after it has asked its learners for copies, which takes long if one is down.
+            boolean isStarting =
+                    group.getTenancy().getIsOnDemand() && !group.getLineage().getHasBegun();
             List<NodeId> learners = nodes.values().stream()
-                    .filter(node -> replicasMax(node.region()).isEmpty()
-                            || named.contains(node.id().name()))
+                    .filter(_ -> !isStarting)
+                    .filter(node -> named.contains(node.id().name())
+                            || (replicasMax(node.region()).isEmpty()
+                                    && (regions.isEmpty() || regions.contains(node.region()))))
                     .map(NodeAddress::id)
                     .filter(node -> !voters.contains(node))
                     .toList();
-            groups.put(id, new Group(id, new RegionId(group.getHome()), voters, learners, group.getLineage()));
+            groups.put(
+                    id,
+                    new Group(
+                            id,
+                            new RegionId(group.getHome()),
+                            voters,
+                            learners,
+                            group.getLineage(),
+                            regions,
+                            group.getTenancy()));
             voters.stream()
                     .filter(voter -> voter.name().equals(group.getLeader()))
                     .forEach(leader -> leaders.put(id, leader));
@@ -88,7 +110,7 @@ public final class Topology {
         }
     }
 
-    /** The non-voters that have a replica of a group even in a region with a replica limit. */
+    /** The non-voters that have a replica of a group even outside its regions, or despite a replica limit. */
     private Set<String> namedLearnersOf(GroupRecord group) {
         Set<String> named = new HashSet<>(group.getLearnersList());
         named.addAll(group.getOutgoingList());
@@ -242,11 +264,29 @@ public final class Topology {
 
     /** Which groups hold a database's keys, as of the last finished move. */
     public Layout layoutOf(Database database) {
-        return record.getLayoutsList().stream()
-                .filter(stored -> stored.getDatabase() == database.id())
-                .findFirst()
-                .map(stored -> layoutOf(stored.getLayout()))
-                .orElseGet(database::firstLayout);
+        ByteString stored = layouts().get(database.id());
+        return stored == null ? database.firstLayout() : layoutOf(stored);
+    }
+
+    /** The ids of the databases that have a layout in this topology. */
+    public Set<Integer> movedDatabases() {
+        return layouts().keySet();
+    }
+
+    private Map<Integer, ByteString> layouts() {
+        Map<Integer, ByteString> known = layouts;
+        if (known == null) {
+            Map<Integer, ByteString> all = new HashMap<>();
+            record.getLayoutsList().forEach(stored -> all.putIfAbsent(stored.getDatabase(), stored.getLayout()));
+            known = Collections.unmodifiableMap(all);
+            layouts = known;
+        }
+        return known;
+    }
+
+    /** The regions of this topology that a group covers, sorted. */
+    public SortedSet<RegionId> regionsOf(Group group) {
+        return regionByName.values().stream().filter(group::covers).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**

@@ -117,11 +117,7 @@ public final class TopologyEdit {
     public GroupId addGroup(RegionId region, List<NodeId> voters, Predicate<NodeId> isReachable)
             throws RefusedException {
         Topology now = now();
-        GroupId id = IntStream.range(0, Seeding.GROUPS_MAX)
-                .mapToObj(number -> new GroupId(region, number))
-                .filter(free -> now.findGroup(free).isEmpty())
-                .findFirst()
-                .orElseThrow(() -> new RefusedException("a region has " + Seeding.GROUPS_MAX + " groups at most"));
+        GroupId id = freeGroupId(now, region);
         List<NodeId> initialVoters = voters.isEmpty()
                 ? choose(region, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, isReachable)
                 : voters.stream().distinct().toList();
@@ -144,6 +140,14 @@ public final class TopologyEdit {
         // its disk.
         initialVoters.forEach(initialVoter -> awaited.add(initialVoter.name()));
         return id;
+    }
+
+    static GroupId freeGroupId(Topology topology, RegionId region) throws RefusedException {
+        return IntStream.range(0, Seeding.GROUPS_MAX)
+                .mapToObj(number -> new GroupId(region, number))
+                .filter(free -> topology.findGroup(free).isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new RefusedException("a region has " + Seeding.GROUPS_MAX + " groups at most"));
     }
 
     /**
@@ -374,6 +378,10 @@ public final class TopologyEdit {
         Comparator<NodeId> bestFirst = Comparator.<NodeId, Boolean>comparing(node -> !present.isVoter(node))
                 .thenComparing(node -> !present.isOn(node));
         group.setHome(to.name());
+        if (present.isRestricted()) {
+            // The old home stays one of its regions, so that the group can be switched back without a copy.
+            setRegions(id, present.regions());
+        }
         int count =
                 Math.max(VoteBalancer.DEFAULT_VOTERS, Math.max(present.voters().size(), group.getWantedVoters()));
         setVoters(id, choose(to, count, bestFirst, isReachable));
@@ -381,6 +389,21 @@ public final class TopologyEdit {
         if (group.getVotersCount() < wanted) {
             group.setWantedVoters(wanted);
         }
+    }
+
+    /** Restricts a group's learners to these regions and its home. The caller must check for feature level 3. */
+    public void setRegions(GroupId id, Set<RegionId> regions) throws RefusedException {
+        if (id.equals(before.metadataGroup().id())) {
+            throw new RefusedException("group " + id + " is the metadata group, which every region needs");
+        }
+        Set<String> names = new TreeSet<>(Set.of(group(id).getHome()));
+        for (RegionId region : regions) {
+            if (before.nodesOf(region).isEmpty()) {
+                throw new RefusedException(UnknownName.region(region, before));
+            }
+            names.add(region.name());
+        }
+        group(id).clearRegions().addAllRegions(names);
     }
 
     /** Adds one voter to each group that changed its home while nodes were down, if a suitable node is ready. */
@@ -396,7 +419,7 @@ public final class TopologyEdit {
         }
     }
 
-    private List<NodeId> choose(RegionId region, int count, Comparator<NodeId> bestFirst, Predicate<NodeId> isReachable)
+    List<NodeId> choose(RegionId region, int count, Comparator<NodeId> bestFirst, Predicate<NodeId> isReachable)
             throws RefusedException {
         List<NodeId> all = new VoteBalancer(now())
                 .fewestFirst(region).stream().sorted(bestFirst).toList();
@@ -424,30 +447,6 @@ public final class TopologyEdit {
     /** Starts a move, or replaces the record of the move in progress, for example to cancel it. */
     public void move(MoveRecord move) {
         next.setMove(move.getSince() == 0 ? move.toBuilder().setSince(version).build() : move);
-    }
-
-    /**
-     * The next version after a move has ended.
-     *
-     * @param layout the resulting layout
-     * @param failure why the result differs from the last request; empty if it does not
-     */
-    public static Topology moved(Topology moving, Layout layout, String failure) {
-        MoveRecord move = moving.move().orElseThrow();
-        TopologyRecord.Builder next = moving.record().toBuilder()
-                .setVersion(moving.version() + 1)
-                .clearMove()
-                .clearLayouts();
-        moving.record().getLayoutsList().stream()
-                .filter(kept -> kept.getDatabase() != move.getDatabase())
-                .forEach(next::addLayouts);
-        if (layout.generation() > 0) {
-            next.addLayouts(Topology.recordOf(move.getDatabase(), layout));
-        }
-        if (next.getChange().getDescription().equals(move.getDescription())) {
-            next.getChangeBuilder().setFailure(failure);
-        }
-        return new Topology(next.build());
     }
 
     /**
@@ -489,7 +488,10 @@ public final class TopologyEdit {
         learners.write();
         awaited.addAll(learners.writeOutgoing());
         for (GroupRecord.Builder group : next.getGroupsBuilderList()) {
-            if (group.getLineage().getSince() != version && hasLeader.test(GroupId.parse(group.getId()))) {
+            // A group that was added on demand is marked only once all of its voters have bootstrapped.
+            if (group.getLineage().getSince() != version
+                    && !group.getTenancy().getIsOnDemand()
+                    && hasLeader.test(GroupId.parse(group.getId()))) {
                 group.getLineageBuilder().setHasBegun(true);
             }
         }
@@ -508,70 +510,6 @@ public final class TopologyEdit {
                         .setIsUnderWay(true)
                         .addAllAwaited(awaited));
         return now();
-    }
-
-    /** The next version after all groups have reached their target membership. Leaving nodes are removed. */
-    public static Topology completed(Topology settled) {
-        return completed(settled, _ -> true);
-    }
-
-    /**
-     * Completes a change although some groups may not have their target membership, as after a failover of other
-     * groups. Those groups stay unchanged, and so do the leaving nodes, whose votes they may still need.
-     */
-    public static Topology completed(Topology settled, Predicate<Group> isSettled) {
-        return completed(settled, isSettled, (_, _) -> true);
-    }
-
-    /**
-     * Completes a change although some replicas may still be empty. An outgoing replica is kept while another replica
-     * in its region has not caught up, because it may be the region's only copy.
-     */
-    public static Topology completed(
-            Topology settled, Predicate<Group> isSettled, BiPredicate<NodeId, Group> hasCaughtUp) {
-        boolean areAllSettled = settled.groups().stream().allMatch(isSettled);
-        TopologyRecord.Builder next =
-                settled.record().toBuilder().setVersion(settled.version() + 1).clearNodes();
-        settled.record().getNodesList().stream()
-                .filter(node -> !node.getIsLeaving() || !areAllSettled)
-                .forEach(next::addNodes);
-        next.getGroupsBuilderList().stream()
-                .filter(group -> isSettled.test(settled.group(GroupId.parse(group.getId()))))
-                .forEach(group -> keepNeeded(group, settled, hasCaughtUp)
-                        .getLineageBuilder()
-                        .setHasBegun(true)
-                        .getEpochBuilder()
-                        .clearSource());
-        settled.record().getReplicasMap().keySet().stream()
-                .filter(region -> next.getNodesList().stream()
-                        .noneMatch(node -> node.getRegion().equals(region)))
-                .forEach(next::removeReplicas);
-        next.getChangeBuilder().setIsUnderWay(false).clearAwaited();
-        return new Topology(next.build());
-    }
-
-    /** The next version without the outgoing replicas that are no longer needed; empty if there are none. */
-    public static Optional<Topology> released(
-            Topology current, Predicate<Group> isSettled, BiPredicate<NodeId, Group> hasCaughtUp) {
-        TopologyRecord.Builder next = current.record().toBuilder();
-        next.getGroupsBuilderList().stream()
-                .filter(group -> isSettled.test(current.group(GroupId.parse(group.getId()))))
-                .forEach(group -> keepNeeded(group, current, hasCaughtUp));
-        return next.build().equals(current.record())
-                ? Optional.empty()
-                : Optional.of(
-                        new Topology(next.setVersion(current.version() + 1).build()));
-    }
-
-    private static GroupRecord.Builder keepNeeded(
-            GroupRecord.Builder record, Topology topology, BiPredicate<NodeId, Group> hasCaughtUp) {
-        Group group = topology.group(GroupId.parse(record.getId()));
-        List<String> needed = record.getOutgoingList().stream()
-                .filter(outgoing -> topology.successorsIn(group).stream()
-                        .filter(learner -> topology.regionOf(learner.name()).equals(topology.regionOf(outgoing)))
-                        .anyMatch(learner -> !hasCaughtUp.test(learner, group)))
-                .toList();
-        return record.clearOutgoing().addAllOutgoing(needed);
     }
 
     private NodeRecord.Builder node(NodeId id) throws RefusedException {

@@ -43,7 +43,7 @@ final class LearnerPlacementTest {
     }
 
     private static Topology done(TopologyEdit edit) {
-        return TopologyEdit.completed(built(edit));
+        return ChangeCompletion.completed(built(edit));
     }
 
     private static List<NodeId> in(Topology topology, GroupId group, RegionId region) {
@@ -86,12 +86,12 @@ final class LearnerPlacementTest {
 
         assertThat(inProgress.group(FIRST).learners()).contains(leaving);
         assertThat(superseded.group(FIRST).learners()).contains(leaving);
-        assertThat(TopologyEdit.completed(superseded, group -> !group.id().equals(FIRST))
+        assertThat(ChangeCompletion.completed(superseded, group -> !group.id().equals(FIRST))
                         .group(FIRST)
                         .learners())
                 .as("its log may still name that voter")
                 .contains(leaving);
-        assertThat(TopologyEdit.completed(superseded).group(FIRST).isOn(leaving))
+        assertThat(ChangeCompletion.completed(superseded).group(FIRST).isOn(leaving))
                 .isFalse();
     }
 
@@ -110,7 +110,7 @@ final class LearnerPlacementTest {
         assertThat(inProgress.record().getChange().getAwaitedList())
                 .contains(others.getLast().name())
                 .doesNotContain(others.getFirst().name());
-        assertThat(in(TopologyEdit.completed(inProgress), FIRST, EU))
+        assertThat(in(ChangeCompletion.completed(inProgress), FIRST, EU))
                 .containsExactlyInAnyOrder(in(before, FIRST, EU).getLast(), others.getLast());
     }
 
@@ -122,13 +122,15 @@ final class LearnerPlacementTest {
         edit.balanceLearners(List.of(EU), _ -> true);
         Topology superseded = built(new TopologyEdit(built(edit)));
 
-        Topology ended = TopologyEdit.completed(
+        Topology ended = ChangeCompletion.completed(
                 superseded, _ -> true, (node, _) -> !node.equals(node(EU, 5).id()));
 
         assertThat(counts(ended, EU)).containsExactly(3, 3, 3, 3, 2);
-        assertThat(TopologyEdit.released(ended, _ -> true, (_, _) -> false)).isEmpty();
+        assertThat(ChangeCompletion.released(ended, _ -> true, (_, _) -> false)).isEmpty();
         assertThat(counts(
-                        TopologyEdit.released(ended, _ -> true, (_, _) -> true).orElseThrow(), EU))
+                        ChangeCompletion.released(ended, _ -> true, (_, _) -> true)
+                                .orElseThrow(),
+                        EU))
                 .containsExactlyInAnyOrder(3, 3, 2, 2, 2);
     }
 

@@ -43,7 +43,7 @@ final class ManyGroupsTest {
     }
 
     private static Topology done(TopologyEdit edit) {
-        return TopologyEdit.completed(edit.build("it", "", _ -> true));
+        return ChangeCompletion.completed(edit.build("it", "", _ -> true));
     }
 
     private static List<NodeId> leaders(Topology topology) {

@@ -46,7 +46,7 @@ final class TopologyEditTest {
         GroupId moved = new GroupId(EU, 0);
         NodeId away = new NodeId("c");
         edit.moveHome(moved, US, node -> !node.equals(away));
-        Topology two = TopologyEdit.completed(built());
+        Topology two = ChangeCompletion.completed(built());
 
         TopologyEdit stillAway = new TopologyEdit(two);
         stillAway.restoreVoters((node, _) -> !node.equals(away));
@@ -69,7 +69,7 @@ final class TopologyEditTest {
     void removedNodeStaysALearnerUntilTheChangeCompletes() throws Exception {
         edit.removeNode(new NodeId("c"));
         Topology leaving = built();
-        Topology done = TopologyEdit.completed(leaving);
+        Topology done = ChangeCompletion.completed(leaving);
 
         assertThat(leaving.group(US_0).learners()).contains(new NodeId("c"));
         assertThat(done.findNode(new NodeId("c"))).isEmpty();
@@ -103,7 +103,7 @@ final class TopologyEditTest {
     @Test
     void groupRecreatedUnderTheSameNameIsADifferentGroup() throws Exception {
         edit.removeRegion(US, _ -> Optional.empty());
-        TopologyEdit again = new TopologyEdit(TopologyEdit.completed(built()));
+        TopologyEdit again = new TopologyEdit(ChangeCompletion.completed(built()));
         again.addNode(at("a", US, "a"));
         again.addGroupOf(US);
 

@@ -2,6 +2,7 @@
 package io.meridian.bench.groups;
 
 import io.meridian.bench.system.MeridianRegion;
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
@@ -90,7 +91,7 @@ final class Simulation {
     static Topology limited(Topology before, OptionalInt replicas) throws RefusedException {
         TopologyEdit edit = new TopologyEdit(before);
         edit.limitReplicas(HOME, replicas);
-        return TopologyEdit.completed(edit.build("limit", "", _ -> true));
+        return ChangeCompletion.completed(edit.build("limit", "", _ -> true));
     }
 
     private static Topology grown(Topology before, int nodes, int groups) throws RefusedException {
@@ -103,7 +104,7 @@ final class Simulation {
         }
         Topology now;
         do {
-            now = TopologyEdit.completed(edit.build("grow", "", _ -> true));
+            now = ChangeCompletion.completed(edit.build("grow", "", _ -> true));
             edit = new TopologyEdit(now);
         } while (edit.balanceOnce(List.of(HOME), _ -> true));
         return now;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.Topology;
-import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.VoteBalancer;
 
 /** Completes topology changes once the nodes have carried them out. Runs on the metadata group's leader. */
@@ -52,7 +52,7 @@ record ChangeFinalizer(MetadataLoader loader) {
             ReplicaReports replicaReports = loader.collectReports(false);
             if (replicaReports.topology().isChanging()
                     && replicaReports.awaited().isEmpty()) {
-                propose(TopologyEdit.completed(
+                propose(ChangeCompletion.completed(
                         replicaReports.topology(), replicaReports::isSettled, replicaReports::hasCaughtUp));
             }
         }
@@ -63,7 +63,8 @@ record ChangeFinalizer(MetadataLoader loader) {
         if (hasRetainedReplicas(loader.topology())) {
             ReplicaReports replicaReports = loader.collectReports(false);
             if (hasRetainedReplicas(replicaReports.topology())) {
-                TopologyEdit.released(replicaReports.topology(), replicaReports::isSettled, replicaReports::hasCaughtUp)
+                ChangeCompletion.released(
+                                replicaReports.topology(), replicaReports::isSettled, replicaReports::hasCaughtUp)
                         .ifPresent(this::propose);
             }
         }

@@ -34,7 +34,8 @@ enum ChangeKind {
     FAILOVER_REGION("fail the groups of %s over to %s"),
     MOVE_DATABASE("move database %s to %s"),
     MOVE_PREFIX("move the keys '%s' of database %s to %s"),
-    CANCEL_MOVE("cancel the move");
+    CANCEL_MOVE("cancel the move"),
+    PLACE_GROUP("give the group of database %s the home %s and the regions %s");
 
     private final String format;
 

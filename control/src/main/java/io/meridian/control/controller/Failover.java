@@ -10,6 +10,7 @@ import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.metadata.UnknownName;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.ReplicaReport;
 import io.meridian.proto.TermEnd;
@@ -43,9 +44,40 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
      * Starts the failover unless it has already started, and reports its progress. Blocks for a few seconds at most.
      */
     Outcome make(TopologyChanges.ChangeRequest changeRequest, Predicate<Group> isNamed, RegionId to) {
-        ReplicaReports replicaReports = loader.collectReports(!changeRequest.isLastOf(loader.topology()));
-        return TopologyChanges.progressIfStarted(changeRequest, replicaReports)
+        // Terms are not needed while the failover is only being watched.
+        ReplicaReports replicaReports = loader.collectReports(
+                !changeRequest.isLastOf(loader.topology()) || !loader.topology().isChanging());
+        Outcome outcome = TopologyChanges.progressIfStarted(changeRequest, replicaReports)
                 .orElseGet(() -> start(changeRequest, isNamed, to, replicaReports));
+        if (outcome.state() == Outcome.State.UNDER_WAY) {
+            return outcome;
+        }
+        String leftBehind = lines(replicaReports.topology().groups().stream()
+                .filter(group -> isNamed.test(group) && !group.isStarting())
+                .filter(group -> replicaReports.leaderOf(group).isEmpty() && isLeftBehind(group, replicaReports))
+                .filter(group -> !replicaReports.topology().failedOverGroups().contains(group)
+                        || !replicaReports.topology().isChanging())
+                .map(group -> describeLeftBehind(group, replicaReports.topology())));
+        return new Outcome(
+                outcome.state(), outcome.message() + leftBehind, outcome.table(), outcome.done(), outcome.total());
+    }
+
+    /** A group without a surviving replica stays as it is: an empty group must never take its place. */
+    private static boolean isLeftBehind(Group group, ReplicaReports replicaReports) {
+        return replicaReports.isDormant(group)
+                || (group.isRestricted() && copiesOf(group, replicaReports).isEmpty());
+    }
+
+    private String describeLeftBehind(Group group, Topology topology) {
+        List<Database> held = databases.stream()
+                .filter(database -> topology.layoutOf(database).has(group.id().toString()))
+                .toList();
+        return "group " + group.id() + " CANNOT BE FAILED OVER: it has replicas only in " + topology.regionsOf(group)
+                + ", and none of them responds. "
+                + (held.isEmpty()
+                        ? "It has no databases"
+                        : "Its databases (" + UnknownName.firstNames(held) + ") stay unavailable until its voters "
+                                + "return. If their disks are lost, only backups have the data");
     }
 
     /** Unlike other changes, a failover neither waits for a change in progress nor needs other groups to be healthy. */
@@ -63,13 +95,13 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         }
         List<Group> lost = now.groups().stream()
                 .filter(isNamed)
-                .filter(group -> replicaReports.leaderOf(group).isEmpty())
+                .filter(group -> replicaReports.leaderOf(group).isEmpty() && !isLeftBehind(group, replicaReports))
                 .toList();
         if (lost.isEmpty()) {
             // This is how a caller that polls with another run id learns that the failover has finished.
             boolean isDone = changeRequest.key().matches(now.record().getChange())
                     && now.groups().stream()
-                            .filter(group -> group.home().equals(to))
+                            .filter(group -> group.home().equals(to) && !group.isStarting())
                             .allMatch(group -> replicaReports.leaderOf(group).isPresent());
             return changeRequest.repeats(now) || (isDone && !changeRequest.isDryRun())
                     ? repeatedRequest(changeRequest, replicaReports)
@@ -147,8 +179,14 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         List<Group> groups = replicaReports.topology().groups();
         // For example after an incomplete switchover.
         Optional<Group> other = groups.stream()
-                .filter(group -> replicaReports.leaderOf(group).isEmpty())
+                .filter(group -> replicaReports.leaderOf(group).isEmpty() && !isLeftBehind(group, replicaReports))
                 .findFirst();
+        if (other.isEmpty()
+                && groups.stream()
+                        .anyMatch(group -> isNamed.test(group)
+                                && replicaReports.leaderOf(group).isEmpty())) {
+            return Outcome.refused("there is no surviving replica to continue from");
+        }
         return other.map(group -> Outcome.refused("the group without a leader is " + group.id() + ", whose home is "
                         + group.home() + ": name it with --from " + group.home() + ", or with --group"))
                 .or(() -> groups.stream()
@@ -187,13 +225,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
     /** Adds a group's failover to the edit, and a row about its possible loss to the table. */
     static void plan(Group group, RegionId to, ReplicaReports replicaReports, TopologyEdit edit, Table losses)
             throws RefusedException {
-        Map<NodeId, ReplicaReport> copies = new TreeMap<>();
-        for (NodeId node : replicaReports.reports().keySet()) {
-            replicaReports
-                    .of(node, group)
-                    .filter(report -> !report.getIsStopped() && report.getTermsCount() > 0)
-                    .ifPresent(report -> copies.put(node, report));
-        }
+        Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
         // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that is already in the new home
         // region.
         Map.Entry<NodeId, ReplicaReport> best = copies.entrySet().stream()
@@ -230,6 +262,18 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                         .min()
                         .orElseThrow()),
                 seconds(min(replicaReports, group, ReplicaReport::getLeaderSilenceMillis)));
+    }
+
+    /** The replicas that a group could continue from. Empty unless the reports have terms. */
+    private static Map<NodeId, ReplicaReport> copiesOf(Group group, ReplicaReports replicaReports) {
+        Map<NodeId, ReplicaReport> copies = new TreeMap<>();
+        for (NodeId node : replicaReports.reports().keySet()) {
+            replicaReports
+                    .of(node, group)
+                    .filter(report -> !report.getIsStopped() && report.getTermsCount() > 0)
+                    .ifPresent(report -> copies.put(node, report));
+        }
+        return copies;
     }
 
     private static Object seconds(long millis) {

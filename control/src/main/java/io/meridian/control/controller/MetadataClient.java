@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /** The gRPC client for other nodes' metadata service. Every call has a deadline. */
 public final class MetadataClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataClient.class);
-    /** A topology of a thousand nodes and groups needs a tenth of this. */
-    private static final int ANSWER_BYTES_MAX = 4 << 20;
+    /** Each moved database adds about 70 bytes to a topology, and a few hundred to the reports for a failover. */
+    private static final int ANSWER_BYTES_MAX = 64 << 20;
     /** Enough for an intercontinental TLS handshake plus the call. */
     private static final long CALL_TIMEOUT_MILLIS = 3_000;
     /** The same, plus committing an entry. */

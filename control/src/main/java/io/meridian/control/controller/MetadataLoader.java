@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Status;
 import io.meridian.control.common.ControlConfig;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.identity.IncarnationGuard;
@@ -24,6 +25,7 @@ import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -210,11 +212,11 @@ public final class MetadataLoader implements AutoCloseable {
         schedule(this::tick, topology().isChanging() ? CHANGING_TICK_MILLIS : TICK_MILLIS);
     }
 
-    private Optional<Replica> metadataReplica() {
+    Optional<Replica> metadataReplica() {
         return store.replica(topology().metadataGroup().id().toString());
     }
 
-    private void learnFromLog() {
+    void learnFromLog() {
         MetadataDocument kept = metadataReplica().map(Replica::metadata).orElse(MetadataDocument.NONE);
         if (kept.version() > topology().version()) {
             try {
@@ -285,21 +287,37 @@ public final class MetadataLoader implements AutoCloseable {
     private void gossip(Topology now) {
         for (NodeId node : others(now)) {
             if (acknowledged.getOrDefault(node, 0L) < now.version() && gossiping.add(node)) {
-                var _ = exchange(
-                                node,
-                                ExchangeRequest.newBuilder()
-                                        .setTopology(now.record())
-                                        .build())
-                        .whenComplete((_, _) -> gossiping.remove(node));
+                var _ = exchange(node, now, ExchangeRequest.newBuilder()).whenComplete((_, failure) -> {
+                    gossiping.remove(node);
+                    if (failure == null && topology().version() > now.version()) {
+                        schedule(this::follow, 0);
+                    }
+                });
             }
         }
     }
 
-    private CompletableFuture<ExchangeAnswer> exchange(NodeId node, ExchangeRequest request) {
-        return calls.exchange(node.name(), request).thenApply(answer -> {
-            acknowledged.merge(node, request.getTopology().getVersion(), Math::max);
-            learn(answer.getTopology());
-            return answer;
+    /**
+     * Sends a topology, or only its version if the node has acknowledged it: with many moved databases it is large. A
+     * node that has lost the topology since then fails the call, and gets all of it with the next one.
+     */
+    private CompletableFuture<ExchangeAnswer> exchange(NodeId node, Topology own, ExchangeRequest.Builder request) {
+        boolean isKnown = own.version() > 0 && acknowledged.getOrDefault(node, 0L) >= own.version();
+        request.setTopology(
+                isKnown
+                        ? TopologyRecord.newBuilder()
+                                .setVersion(own.version())
+                                .setDigest(own.digest())
+                                .build()
+                        : own.record());
+        CompletableFuture<ExchangeAnswer> call = calls.exchange(node.name(), request.build());
+        return call.whenComplete((answer, failure) -> {
+            if (failure == null) {
+                acknowledged.merge(node, own.version(), Math::max);
+                learn(answer.getTopology());
+            } else if (isKnown && Status.fromThrowable(failure).getCode() == Status.Code.INTERNAL) {
+                acknowledged.remove(node);
+            }
         });
     }
 
@@ -332,16 +350,28 @@ public final class MetadataLoader implements AutoCloseable {
     /** Collects replica reports from all nodes and adopts any newer topology; blocks for a few seconds at most. */
     ReplicaReports collectReports(boolean withTerms) {
         Topology before = topology();
-        ExchangeRequest request = ExchangeRequest.newBuilder()
-                .setTopology(before.record())
-                .setWantsReports(true)
-                .setWantsTerms(withTerms)
-                .build();
+        return reportsIn(requestReports(before, others(before), withTerms).await(), withTerms);
+    }
+
+    /** Collects the reports of those of some nodes that respond within a timeout, and this node's own. */
+    ReplicaReports collectReports(List<NodeId> nodes, Duration timeout) throws InterruptedException {
+        List<NodeId> others =
+                nodes.stream().filter(node -> !node.equals(config.node())).toList();
+        return reportsIn(requestReports(topology(), others, false).await(timeout), false);
+    }
+
+    private Broadcast<ExchangeAnswer> requestReports(Topology own, List<NodeId> nodes, boolean withTerms) {
+        return Broadcast.send(
+                nodes.stream().map(NodeId::name).toList(),
+                node -> exchange(
+                        new NodeId(node),
+                        own,
+                        ExchangeRequest.newBuilder().setWantsReports(true).setWantsTerms(withTerms)));
+    }
+
+    private ReplicaReports reportsIn(Broadcast.Results<ExchangeAnswer> answers, boolean withTerms) {
         Map<NodeId, List<ReplicaReport>> reports = new TreeMap<>();
-        Broadcast.send(others(before).stream().map(NodeId::name).toList(), node -> exchange(new NodeId(node), request))
-                .await()
-                .replies()
-                .forEach((node, answer) -> reports.put(new NodeId(node), answer.getReportsList()));
+        answers.replies().forEach((node, answer) -> reports.put(new NodeId(node), answer.getReportsList()));
         reports.put(config.node(), reports(withTerms));
         return new ReplicaReports(topology(), reports);
     }
@@ -362,6 +392,11 @@ public final class MetadataLoader implements AutoCloseable {
     /** Asks the metadata group's leader to propose the next version; {@link #topology} shows whether it was applied. */
     void propose(NodeId leader, Topology next) {
         proposed = next;
+        send(leader, next);
+    }
+
+    /** Like {@link #propose}, for a version that no operator waits for. */
+    void send(NodeId leader, Topology next) {
         if (leader.equals(config.node())) {
             proposeLocally(next.record()).join();
         } else {

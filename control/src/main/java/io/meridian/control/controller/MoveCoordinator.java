@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
@@ -255,7 +256,7 @@ public final class MoveCoordinator {
         ReplicaReports replicaReports = loader.collectReports(false);
         Topology now = replicaReports.topology();
         if (now.move().filter(move::equals).isPresent() && now.mayEndMoveWith(effective)) {
-            var _ = loader.proposeToLeader(TopologyEdit.moved(now, effective, failure), replicaReports);
+            var _ = loader.proposeToLeader(ChangeCompletion.moved(now, effective, failure), replicaReports);
         }
     }
 

@@ -11,6 +11,8 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.ReplicaReport;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +27,37 @@ import java.util.TreeSet;
  * @param next the topology after the failover
  */
 record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports) {
+    private static final int LINES_MAX = 50;
+    private static final String NO_COPY =
+            "No responding group has a complete copy: WITHOUT ONE THEY ARE LOST, except for any that had arrived";
+
     /** One line per risk. */
     List<String> of(List<Database> databases) {
         List<String> lines = new ArrayList<>();
-        databases.forEach(database -> add(database, lines));
+        Set<Integer> moved = new HashSet<>(replicaReports.topology().movedDatabases());
+        replicaReports.reports().values().stream()
+                .flatMap(List::stream)
+                .forEach(report ->
+                        moved.addAll(report.getOwnerships().getByDatabaseMap().keySet()));
+        Map<String, Optional<ReplicaReport>> survivors = new TreeMap<>();
+        replicaReports
+                .topology()
+                .groups()
+                .forEach(group -> survivors.put(group.id().toString(), reportOn(group)));
+        databases.stream()
+                .filter(database -> moved.contains(database.id()))
+                .forEach(database -> add(database, survivors, lines));
+        if (lines.size() > LINES_MAX) {
+            int omitted = lines.size() - LINES_MAX;
+            // The lines about keys without any copy come first, so that they are the last to be omitted.
+            lines.sort(Comparator.comparing(line -> !line.contains(NO_COPY)));
+            lines.subList(LINES_MAX, lines.size()).clear();
+            lines.add("and " + omitted + " more such lines");
+        }
         List<String> silent = replicaReports.topology().groups().stream()
-                .filter(group ->
-                        !lost.contains(group) && replicaReports.leaderOf(group).isEmpty())
+                .filter(group -> !lost.contains(group)
+                        && !group.isStarting()
+                        && replicaReports.leaderOf(group).isEmpty())
                 .map(group -> group.id().toString())
                 .toList();
         if (!silent.isEmpty()) {
@@ -43,15 +69,11 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
         return lines;
     }
 
-    private void add(Database database, List<String> lines) {
+    private void add(Database database, Map<String, Optional<ReplicaReport>> survivors, List<String> lines) {
         Map<String, KeyOwnership> residences = new TreeMap<>();
         Set<String> unknown = new TreeSet<>();
-        for (Group group : replicaReports.topology().groups()) {
-            String name = group.id().toString();
-            reportOn(group)
-                    .ifPresentOrElse(
-                            report -> residences.put(name, ownershipIn(report, database)), () -> unknown.add(name));
-        }
+        survivors.forEach((group, survivor) -> survivor.ifPresentOrElse(
+                report -> residences.put(group, ownershipIn(report, database)), () -> unknown.add(group)));
         KeyCopies copies = new KeyCopies(replicaReports.topology().layoutOf(database), residences);
         Layout layout = copies.layout();
         if (layout.generation() == 0) {
@@ -88,8 +110,7 @@ record MoveRisks(Topology next, List<Group> lost, ReplicaReports replicaReports)
         String outcome = gap.copy()
                 .map(group -> "They fall back to the old copy in group " + group
                         + ", and all writes to them since that move are lost")
-                .orElse("No responding group has a complete copy: WITHOUT ONE THEY ARE LOST, except for any "
-                        + "that had arrived");
+                .orElse(NO_COPY);
         return lacks + waits + outcome;
     }
 

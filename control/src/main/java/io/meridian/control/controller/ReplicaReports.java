@@ -46,9 +46,33 @@ record ReplicaReports(Topology topology, Map<NodeId, List<ReplicaReport>> report
         }
     }
 
+    /**
+     * Whether changes proceed without a group: it has yet to bootstrap, or all of its regions are down. Such a group
+     * cannot be failed over, so waiting for it would block every change until its regions return.
+     */
+    boolean isDormant(Group group) {
+        return group.isStarting() || isStranded(group);
+    }
+
+    /** Whether a group is restricted to some regions, and none of its nodes responds. */
+    boolean isStranded(Group group) {
+        return group.isRestricted() && group.nodes().stream().noneMatch(this::responds);
+    }
+
     /** Whether a node can become a voter: it responds, and none of its replicas has stopped. */
     boolean mayVote(NodeId node) {
-        return responds(node) && reports.getOrDefault(node, List.of()).stream().noneMatch(ReplicaReport::getIsStopped);
+        return responds(node)
+                && reports.getOrDefault(node, List.of()).stream()
+                        .noneMatch(report -> report.getIsStopped() && !isBootstrapping(report));
+    }
+
+    /** A replica of a group that was added on demand reports itself stopped until it has met the other voters. */
+    private boolean isBootstrapping(ReplicaReport report) {
+        return !report.getHasFailed()
+                && (report.getVersion() > topology.version()
+                        || topology.groups().stream()
+                                .anyMatch(group -> group.isStarting()
+                                        && group.id().toString().equals(report.getGroup())));
     }
 
     /** Whether a node's replica of a group has failed permanently. */
@@ -96,12 +120,14 @@ record ReplicaReports(Topology topology, Map<NodeId, List<ReplicaReport>> report
     }
 
     /**
-     * The groups that the change in progress waits for: all, except that a failover waits only for its own groups,
-     * because others may be lost too.
+     * The groups that the change in progress waits for: all that are not dormant. A failover waits only for its own
+     * groups, because others may be lost too.
      */
     private List<Group> affectedGroups() {
         List<Group> failedOver = topology.failedOverGroups();
-        return failedOver.isEmpty() ? topology.groups() : failedOver;
+        return failedOver.isEmpty()
+                ? topology.groups().stream().filter(group -> !isDormant(group)).toList()
+                : failedOver;
     }
 
     /** Whether a group has a leader and the members that the topology specifies. */

@@ -21,6 +21,9 @@ record TopologyChanges(MetadataLoader loader) {
     /** A change may put a node over its memory limit by a quarter; evictions or removals bring it back. */
     private static final int OVERCOMMIT_DIVISOR = 4;
 
+    /** Starts the run id of each change that carries out a managed database's placement. */
+    static final String AUTOMATIC_RUN = "placement-";
+
     /**
      * A request for a change, which the caller repeats until it is done.
      *
@@ -61,6 +64,15 @@ record TopologyChanges(MetadataLoader loader) {
         boolean repeats(Topology topology) {
             Change last = topology.record().getChange();
             return last.getIsUnderWay() && key.matches(last);
+        }
+
+        /** An operator's command waits for an automatic change, or a long queue of them would lock operators out. */
+        boolean queuesBehind(Change last) {
+            return last.getIsUnderWay()
+                    && last.getRun().startsWith(AUTOMATIC_RUN)
+                    && !run.isEmpty()
+                    && !supersedes
+                    && !isDryRun;
         }
 
         /** Whether the topology's last change is this one. */
@@ -110,6 +122,10 @@ record TopologyChanges(MetadataLoader loader) {
         Topology now = replicaReports.topology();
         if (changeRequest.isInDoubt(loader.proposed(), replicaReports)) {
             return inDoubt(now);
+        }
+        if (changeRequest.queuesBehind(now.record().getChange())) {
+            return Outcome.inProgress("waiting for a change that the owner of a database has requested: "
+                    + now.record().getChange().getDescription());
         }
         try {
             TopologyEdit edit = new TopologyEdit(now);
@@ -176,7 +192,7 @@ record TopologyChanges(MetadataLoader loader) {
     }
 
     /**
-     * Describes a node, in a region with limited replicas, that would get more groups than fit into its memory.
+     * Describes a node that lacks some groups, and would get more of them than fit into its memory.
      *
      * <p>A move must stay within the limit. Other changes may exceed it slightly, because the nodes of a cache are
      * always full; much more would crash the process.
@@ -194,7 +210,8 @@ record TopologyChanges(MetadataLoader loader) {
             long bytes = groups.stream().mapToLong(replicaReports::memoryBytes).sum();
             boolean gains = groups.stream().anyMatch(group -> !had.contains(group.id()));
             if (gains
-                    && now.replicasMax(node.region()).isPresent()
+                    && (now.replicasMax(node.region()).isPresent()
+                            || now.findNode(node.id()).isPresent())
                     && bytes - bytesMax > (beginsMove ? 0 : bytesMax / OVERCOMMIT_DIVISOR)) {
                 return Optional.of("node " + node.id() + " would hold " + bytes + " bytes in the groups "
                         + groups.stream().map(Group::id).toList() + ", but its limit is " + bytesMax
@@ -208,7 +225,9 @@ record TopologyChanges(MetadataLoader loader) {
             throws RefusedException {
         Group before = replicaReports.topology().findGroup(next.id()).orElse(null);
         // A stuck change, such as one with a wrong address, may have left the group without a leader.
-        if (before == null || (changeRequest.supersedes() && before.voters().equals(next.voters()))) {
+        if (before == null
+                || ((changeRequest.supersedes() || replicaReports.isDormant(before))
+                        && before.voters().equals(next.voters()))) {
             return;
         }
         if (replicaReports.leaderOf(before).isEmpty()) {

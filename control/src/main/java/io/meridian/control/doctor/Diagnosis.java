@@ -37,6 +37,9 @@ final class Diagnosis {
                 .forEach((node, report) ->
                         report.getFindingsList().forEach(reported -> all.add(Finding.of(node, reported))));
         for (Group group : diagnostics.topology().groups()) {
+            if (group.isStarting()) {
+                continue; // it has no data, and is removed if it fails to bootstrap
+            }
             String name = group.id().toString();
             boolean hasLeader = diagnostics.hasLeader(group);
             ofVoters(diagnostics, group, hasLeader).ifPresent(found -> all.add(found.inGroup(name)));
@@ -94,7 +97,7 @@ final class Diagnosis {
         long has = region.nodes().stream().filter(node -> group.isOn(node.id())).count();
         int wanted = Math.min(
                 region.nodes().size(), topology.replicasMax(region.id()).orElse(0));
-        return has >= wanted
+        return has >= wanted || !group.covers(region.id())
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         Severity.WARNING,

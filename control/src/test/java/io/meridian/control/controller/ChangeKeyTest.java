@@ -5,6 +5,7 @@ import static io.meridian.control.controller.FailoverCompletionTest.region;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.proto.Change;
@@ -98,8 +99,8 @@ final class ChangeKeyTest {
     @Test
     void aCompletedChangeIsFoundAfterAnOldNodeStartsTheNextOne() {
         ChangeKey key = ChangeKind.BALANCE.of();
-        Topology later =
-                new TopologyEdit(TopologyEdit.completed(started(key))).build("remove node us-4", "run-2", _ -> true);
+        Topology later = new TopologyEdit(ChangeCompletion.completed(started(key)))
+                .build("remove node us-4", "run-2", _ -> true);
 
         assertThat(request(key).earlierIn(later)).isPresent();
         assertThat(request(key).repeats(later)).isFalse();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.control.operation.Table;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
@@ -65,7 +66,7 @@ final class FailoverCompletionTest {
     }
 
     private static Topology completed(Topology topology) {
-        return TopologyEdit.completed(topology, survivorLeading(topology, "ap/0", "eu/0")::isSettled);
+        return ChangeCompletion.completed(topology, survivorLeading(topology, "ap/0", "eu/0")::isSettled);
     }
 
     @Test
@@ -80,7 +81,7 @@ final class FailoverCompletionTest {
     void aFailoverStillWaitsOnlyForItsOwnGroupsAfterAMoveEnds() throws Exception {
         TopologyEdit moving = new TopologyEdit(SEED);
         moving.move(MoveRecord.newBuilder().setDescription("move").build());
-        Topology inProgress = TopologyEdit.moved(
+        Topology inProgress = ChangeCompletion.moved(
                 failedOver(moving.build("move", "", _ -> true), FAILED_OVER), Layout.first("eu/0"), "");
 
         assertThat(survivorLeading(inProgress, "ap/0", "eu/0").awaited()).isEmpty();

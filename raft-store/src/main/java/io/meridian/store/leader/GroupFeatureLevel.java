@@ -79,6 +79,10 @@ public final class GroupFeatureLevel {
             for (String node : nodes()) {
                 common = Math.min(common, transport.levelsOf(node).allowed());
             }
+            // Another group had this level already, so nodes that are down now cannot return with a lower one.
+            common = Math.max(
+                    common,
+                    Math.min(known.highest(), configuration.desired().lineage().getInitialLevel()));
             if (common > current()) {
                 batcher.add(new Section.FeatureLevel(common, known.versionOf(common)), null);
             }

@@ -4,6 +4,7 @@ package io.meridian.control.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.control.operation.Outcome;
+import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
@@ -60,7 +61,7 @@ final class FailOverInDoubtIT {
                                 .message())
                         .contains("waiting for a leader", "--group and --supersede");
                 loader.learn(
-                        TopologyEdit.completed(loader.topology(), _ -> true).record());
+                        ChangeCompletion.completed(loader.topology(), _ -> true).record());
                 assertThat(failover.make(byRegion, _ -> false, new RegionId("us"))
                                 .message())
                         .startsWith("the group without a leader is us/0");

@@ -8,12 +8,14 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.proto.Lineage;
+import io.meridian.proto.Tenancy;
 import io.meridian.server.admin.Health;
 import io.meridian.store.common.ReplicaStatus;
 import io.meridian.store.common.ReplicaStatus.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReplicaReadinessTest {
@@ -123,8 +125,14 @@ class ReplicaReadinessTest {
         RegionId eu = new RegionId("eu");
         NodeId voter = new NodeId("voter");
         NodeId learner = new NodeId("learner");
-        Group group =
-                new Group(GroupId.parse("us/0"), us, List.of(voter), List.of(learner), Lineage.getDefaultInstance());
+        Group group = new Group(
+                GroupId.parse("us/0"),
+                us,
+                List.of(voter),
+                List.of(learner),
+                Lineage.getDefaultInstance(),
+                Set.of(),
+                Tenancy.getDefaultInstance());
 
         assertThat(ReplicaReadiness.isNeeded(group, voter, eu)).isTrue();
         assertThat(ReplicaReadiness.isNeeded(group, learner, us)).isTrue();

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.metadata;
+
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.GroupRecord;
+import io.meridian.proto.LayoutRecord;
+import io.meridian.proto.Tenancy;
+import io.meridian.proto.TopologyRecord;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Builds the topology versions that add, close and remove groups for managed databases (ADR 0080).
+ *
+ * <p>These edits change no member of a group that holds data. They are therefore not recorded as changes, and need not
+ * wait for the change in progress. All of them need feature level 3.
+ */
+public final class OnDemandEdits {
+    private OnDemandEdits() {}
+
+    /**
+     * Adds a {@linkplain Group#isStarting starting} group, as the last one. If only two of three voters are available,
+     * the third is promoted later.
+     *
+     * @param groupsMax the highest number of groups that may have been added on demand
+     * @param mayVote whether a node is available; a group can bootstrap only with all of its voters
+     * @param leaderOf the current leader of a group, which stays its leader if the balance allows that
+     */
+    public static Topology added(
+            Topology now,
+            GroupSpec spec,
+            int groupsMax,
+            Predicate<NodeId> mayVote,
+            Function<GroupId, Optional<String>> leaderOf)
+            throws RefusedException {
+        requireRoom(now, groupsMax);
+        GroupId id = TopologyEdit.freeGroupId(now, spec.home());
+        List<NodeId> voters =
+                new TopologyEdit(now).choose(spec.home(), VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
+        GroupRecord.Builder group = Topology.newGroup(id, voters, now.version() + 1).toBuilder()
+                .addAllRegions(spec.regions().stream().map(RegionId::name).toList())
+                .setTenancy(Tenancy.newBuilder().setIsOnDemand(true).setDedicatedTo(spec.dedicatedTo()));
+        group.getLineageBuilder().setInitialLevel(FeatureLevels.LEVEL_3);
+        int wanted = Math.min(
+                VoteBalancer.DEFAULT_VOTERS,
+                new VoteBalancer(now).fewestFirst(spec.home()).size());
+        if (voters.size() < wanted) {
+            group.setWantedVoters(wanted);
+        }
+
+        // Only the new group's learners are kept: another group's may change only with a change.
+        TopologyRecord.Builder placed = next(now).addGroups(group);
+        new LearnerPlacement(now, placed, node -> isElsewhere(now, node, spec) || mayVote.test(node)).write();
+        TopologyRecord.Builder next = next(now).addGroups(placed.getGroupsList().getLast());
+        for (GroupRecord.Builder other :
+                next.getGroupsBuilderList().subList(0, now.groups().size())) {
+            if (other.getLeader().isEmpty()
+                    && other.getHome().equals(spec.home().name())) {
+                leaderOf.apply(GroupId.parse(other.getId())).ifPresent(other::setLeader);
+            }
+        }
+        LeaderBalancer.balance(next);
+        return new Topology(next.build());
+    }
+
+    private static boolean isElsewhere(Topology now, NodeId node, GroupSpec spec) {
+        return !now.node(node).region().equals(spec.home());
+    }
+
+    /** Refuses if no more groups may be added on demand. */
+    public static void requireRoom(Topology now, int groupsMax) throws RefusedException {
+        if (now.groups().stream()
+                        .filter(group -> group.tenancy().getIsOnDemand())
+                        .count()
+                >= groupsMax) {
+            throw new RefusedException("this needs another Raft group, and the cluster has reached its limit of "
+                    + groupsMax + " groups added on demand (placement.groups-max): choose the regions of an"
+                    + " existing shared database, or ask the operator to raise the limit");
+        }
+    }
+
+    /** Records that all voters of a starting group have bootstrapped. Its learners then join. */
+    public static Topology begun(Topology now, GroupId id) {
+        TopologyRecord.Builder next = next(now);
+        next.getGroupsBuilder(indexOf(now, id)).getLineageBuilder().setHasBegun(true);
+        return new Topology(next.build());
+    }
+
+    /** Closes groups to new databases, or opens them again. */
+    public static Topology closed(Topology now, Collection<GroupId> ids, boolean isClosed) {
+        TopologyRecord.Builder next = next(now);
+        for (GroupId id : ids) {
+            GroupRecord.Builder group = next.getGroupsBuilder(indexOf(now, id));
+            group.getTenancyBuilder().setIsClosed(isClosed);
+            if (group.getTenancy().equals(Tenancy.getDefaultInstance())) {
+                group.clearTenancy();
+            }
+        }
+        return new Topology(next.build());
+    }
+
+    /** Removes a group, which the caller must have closed and then found empty. */
+    public static Topology removed(Topology now, GroupId id) {
+        TopologyRecord.Builder next = next(now).removeGroups(indexOf(now, id));
+        LeaderBalancer.balance(next);
+        return new Topology(next.build());
+    }
+
+    /** Removes the layouts of deleted databases. */
+    public static Topology withoutLayouts(Topology now, Set<Integer> databases) {
+        List<LayoutRecord> kept = now.record().getLayoutsList().stream()
+                .filter(stored -> !databases.contains(stored.getDatabase()))
+                .toList();
+        return new Topology(next(now).clearLayouts().addAllLayouts(kept).build());
+    }
+
+    private static TopologyRecord.Builder next(Topology now) {
+        return now.record().toBuilder().setVersion(now.version() + 1);
+    }
+
+    private static int indexOf(Topology topology, GroupId id) {
+        return topology.groups().indexOf(topology.group(id));
+    }
+}
