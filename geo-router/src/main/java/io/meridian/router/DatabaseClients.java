@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The clients of one database on this node.
  *
- * @param open all clients of this node, by id
+ * @param open the clients by id; some may just be switching to or from the database
  */
 record DatabaseClients(int database, Map<Long, RouterSession> open, KilledClients killed) implements NodeClients {
     @Override

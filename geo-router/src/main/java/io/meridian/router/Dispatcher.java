@@ -35,6 +35,9 @@ final class Dispatcher {
     /** The retry delay for a command that arrived before this node had loaded the users. */
     private static final long USERS_RETRY_MILLIS = 50;
 
+    /** The retry delay for a login whose database this node is still looking up. */
+    private static final long LOOKUP_RETRY_MILLIS = 10;
+
     private final NodeContext context;
     private final Loop loop;
     private final SessionParts parts;
@@ -158,8 +161,15 @@ final class Dispatcher {
             }
             return run(command, args, scripts.wrap(command.spec(), args, sink));
         } catch (CommandException refused) {
+            if (refused.reply().equals(RouterErrors.LOOKUP_PENDING)
+                    && !transactions.isOpen()
+                    && hasFlag(line, Flag.NO_AUTH)
+                    && login.mayWaitForLookup()) {
+                loop.schedule(backpressure::releaseIfAllAnswered, LOOKUP_RETRY_MILLIS);
+                return backpressure.apply();
+            }
             // Redis also rejects a forbidden WATCH. But without a leader, this node may not know the users yet.
-            if ((isAllowed || RouterErrors.isUnavailable(refused.reply())) && isWatch(line)) {
+            if ((isAllowed || RouterErrors.isUnavailable(refused.reply())) && hasFlag(line, Flag.WATCHES)) {
                 transactions.watchRefused();
             }
             refuse(line, refused.reply(), errorSink);
@@ -176,10 +186,10 @@ final class Dispatcher {
         }
     }
 
-    private boolean isWatch(Args line) {
+    private boolean hasFlag(Args line, Flag flag) {
         return context.commands()
                 .find(line)
-                .filter(command -> command.spec().has(Flag.WATCHES))
+                .filter(command -> command.spec().has(flag))
                 .isPresent();
     }
 

@@ -27,10 +27,11 @@ public final class LoopContext {
     private final TrackingTable trackingTable = new TrackingTable();
     private final Subscribers listeners;
     private final LatencySampler timing;
-    private final LoopTraffic traffic = new LoopTraffic();
+    private final LoopTraffic traffic;
 
     LoopContext(NodeParts node, ScheduledExecutorService executor) {
         this.node = node;
+        this.traffic = node.traffic().newLoop();
         this.loop = new Loop(executor, node.context().nextOrigin());
         this.groups = new GroupAccess(
                 new ProposalBuffers(node.context(), loop, node.peers(), node.blockedClients(), node.counters()),

@@ -16,6 +16,7 @@ import io.meridian.router.route.RouteTable;
 import io.meridian.router.script.ScriptCache;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Monitors;
+import io.meridian.router.stats.NodeTraffic;
 import io.meridian.router.token.SessionTokens;
 import io.meridian.router.tracking.TrackingContext;
 
@@ -32,6 +33,7 @@ record NodeParts(
         AclLog aclLog,
         SessionTokens tokens,
         Quotas quotas,
+        NodeTraffic traffic,
         Counters counters,
         Monitors monitors,
         TrackingContext tracking,

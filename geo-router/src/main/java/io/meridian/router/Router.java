@@ -6,9 +6,7 @@ import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
-import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.AclLog;
@@ -39,6 +37,7 @@ import io.meridian.router.route.RouteTable;
 import io.meridian.router.script.ScriptCache;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.Monitors;
+import io.meridian.router.stats.NodeTraffic;
 import io.meridian.router.stats.Traffic;
 import io.meridian.router.stats.TrafficSample;
 import io.meridian.router.token.SessionTokens;
@@ -51,7 +50,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Function;
 
 /**
  * Wires together everything that a node's sessions share, and is the entry point for frontends and the server. One per
@@ -72,6 +70,7 @@ public final class Router {
     private final RequestBudget requestBudget;
     private final UsersFromLeader usersFromLeader;
     private final Metering metering;
+    private final NodeTraffic traffic = new NodeTraffic();
     private final NodeRequests nodeRequests;
 
     /**
@@ -140,7 +139,7 @@ public final class Router {
         this.context = new NodeContext(settings.self(), settings.limits(), topology, host, environment);
         this.credentials = credentials;
         this.sessions = new Sessions(loopContexts.values(), credentials, environment);
-        this.layouts = new Layouts(context, routeTable, catalog, new LayoutListener());
+        this.layouts = new Layouts(context, routeTable, catalog);
         this.requestBudget = new RequestBudget(settings.requestBudgetBytes());
 
         long namesBytes = settings.requestBudgetBytes() / 2;
@@ -148,21 +147,22 @@ public final class Router {
         long reporterId = context.nextOrigin();
         ChangeInterests interests = new ChangeInterests(namesBytes);
         PubSubRegistry registry = new PubSubRegistry(namesBytes, interests);
-        SubscriberReports reports = new SubscriberReports(context, layouts, peers, registry, reporterId);
+        SubscriberReports reports =
+                new SubscriberReports(context, catalog, routeTable, layouts, peers, registry, reporterId);
         Quotas quotas = new Quotas(context, catalog, layouts, longReads.budgets());
         RemoteClients remoteClients = new RemoteClients(peers::call, context::otherNodes, environment);
         this.remotes = new RemoteReplicas(
                 context,
                 routeTable,
                 peers,
-                catalog,
+                layouts,
                 registry,
                 interests,
                 sessions.rules().events(),
                 processId);
         this.feedSender = new FeedSender(context, routeTable, catalog, interests);
-        this.usersFromLeader = new UsersFromLeader(context, credentials, layouts, peers);
-        this.metering = new Metering(context, catalog, layouts, peers, quotas, this::traffic, processId);
+        this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
+        this.metering = new Metering(context, catalog, layouts, peers, quotas, traffic, processId);
         this.nodeRequests = new NodeRequests(context, routeTable, sessions, peers::call, reports, reporterId);
         this.parts = new NodeParts(
                 context,
@@ -176,6 +176,7 @@ public final class Router {
                 new AclLog(),
                 tokens,
                 quotas,
+                traffic,
                 counters,
                 new Monitors(context),
                 new TrackingContext(interests, remotes::covers, sessions::invalidate, remoteClients),
@@ -185,15 +186,10 @@ public final class Router {
                 sessions);
         this.routeUpdater = new RouteUpdater(parts, replicas, loopContexts.values(), feedSender);
         sessions.ids().members(context.self(), context.otherNodes());
-        credentials.onChange(this::usersChanged);
+        new ActiveDatabases(parts, metering, usersFromLeader).start();
         followReplicas();
         this.remoteAtStart =
                 routeTable.all().stream().filter(GroupRoute::isRemote).toList();
-    }
-
-    private void usersChanged(int database) {
-        sessions.usersChanged(database);
-        routeTable.all().forEach(route -> feedSender.changed(route.view()));
     }
 
     /** See {@link RouteUpdater#update}. */
@@ -323,20 +319,20 @@ public final class Router {
                 route.remote().ifPresent(RemoteReplica::reset);
             }
         }
-        for (Database database : credentials.catalog().databases()) {
-            Layout layout = layouts.afterSwitch(database.id());
+        // The other databases have neither clients nor a layout to forget.
+        layouts.afterSwitch().forEach((database, layout) -> {
             if (layout.groups().stream().map(GroupId::parse).anyMatch(group -> hasOtherEpoch(group, before, now))) {
                 // Acknowledged writes and cached values may be lost, and their indexes will be reused for other
                 // entries.
-                layouts.forget(database.id(), now);
-                sessions.disconnect(database.id());
+                layouts.forget(database);
+                sessions.disconnect(database);
             } else if (layout.fences().stream()
                     .anyMatch(fence -> now.surviving(fence).index()
                             < before.surviving(fence).index())) {
                 // An earlier group of the database has lost its fence, which the sessions still have in their tokens.
-                sessions.disconnect(database.id());
+                sessions.disconnect(database);
             }
-        }
+        });
     }
 
     /** An epoch can also decrease, if its failover is abandoned. Removing a group does not count as a change. */
@@ -346,21 +342,22 @@ public final class Router {
 
     /** The traffic and command counts of all clients of this node. */
     public Traffic.Sum traffic() {
-        return traffic(loopContext -> loopContext.traffic().total());
+        return traffic.total();
     }
 
     /** The traffic and command counts of one database's clients. */
     public Traffic.Sum traffic(int database) {
-        return traffic(loopContext -> loopContext.traffic().of(database).sum());
+        return traffic.of(database);
     }
 
-    private Traffic.Sum traffic(Function<LoopContext, Traffic.Sum> ofLoopContext) {
-        return loopContexts.values().stream().map(ofLoopContext).reduce(Traffic.Sum.NOTHING, Traffic.Sum::plus);
-    }
-
-    /** A database's quota and its current use; throws for a database that is not in the catalog. */
+    /** A database's quota and its current use, which makes it active; throws if it is not in the catalog. */
     public DatabaseQuota quota(int database) {
+        var _ = layouts.activate(catalog().find(database).orElseThrow());
         return parts.quotas().of(database);
+    }
+
+    public Quotas quotas() {
+        return parts.quotas();
     }
 
     public Counters counters() {
@@ -394,29 +391,5 @@ public final class Router {
 
     NodeParts parts() {
         return parts;
-    }
-
-    private final class LayoutListener implements Layouts.Listener {
-        @Override
-        public void mainGroupChanged(int database, GroupView main, boolean hasMoved) {
-            credentials.follow(database, main, hasMoved);
-        }
-
-        @Override
-        public void mainReplicaChanged(int database, GroupView main, boolean hasMoved) {
-            credentials.follow(database, main, hasMoved);
-            credentials.invalidate(database);
-            sessions.usersChanged(database);
-        }
-
-        @Override
-        public void routesChanged(int database) {
-            sessions.moved(database);
-        }
-
-        @Override
-        public void awaitDrained(int database, long millis) throws InterruptedException {
-            var _ = sessions.awaitDrained(database, millis);
-        }
     }
 }

@@ -81,6 +81,9 @@ public final class RouterSession implements Session {
     private final SessionDiagnostics diagnostics;
     // Set by the killing thread. The connection closes later on its own thread, and must run nothing until then.
     private volatile boolean isKilled;
+    private boolean isClosed;
+    // The database under which Sessions lists this session.
+    private int listedIn = ClientState.NO_DATABASE;
 
     RouterSession(NodeParts node, LoopContext loopContext, Frontend frontend, Connection connection) {
         this.context = node.context();
@@ -135,6 +138,8 @@ public final class RouterSession implements Session {
         order.close();
         dispatcher.close();
         sessions.closed(this);
+        enter(ClientState.NO_DATABASE);
+        isClosed = true;
         reads.cancelAll();
         waits.cancelAll();
         subscriptions.removeAll();
@@ -382,9 +387,20 @@ public final class RouterSession implements Session {
         login.admit(opened);
     }
 
-    /** Reloads the client's permissions after its database's users have changed. */
+    private void enter(int database) {
+        if (!isClosed && database != listedIn) {
+            sessions.switched(this, listedIn, database);
+            listedIn = database;
+        }
+    }
+
+    /** Reloads the client's permissions after its database or that database's users have changed. */
     void usersChanged() {
+        boolean wasWaiting = login.isProvisional();
         login.renew();
+        if (wasWaiting) {
+            backpressure.releaseIfAllAnswered();
+        }
     }
 
     LoopContext loopContext() {
@@ -498,6 +514,11 @@ public final class RouterSession implements Session {
     }
 
     private final class RoutingListener implements Routing.Listener {
+        @Override
+        public void entered(int database) {
+            enter(database);
+        }
+
         @Override
         public void groupChanged() {
             tracking.forgetWrites();

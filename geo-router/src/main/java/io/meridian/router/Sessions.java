@@ -4,6 +4,7 @@ package io.meridian.router;
 import io.meridian.engine.Reply;
 import io.meridian.engine.notify.Effects;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Environment;
 import io.meridian.router.peer.ClientIds;
 import io.meridian.router.peer.RemoteClients;
@@ -11,6 +12,7 @@ import io.meridian.router.pubsub.NotificationFilter;
 import io.meridian.router.stats.TrafficSample;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -31,6 +33,8 @@ public final class Sessions {
     private final Environment environment;
     private final ClientIds ids;
     private final ConcurrentMap<Long, RouterSession> open = new ConcurrentHashMap<>();
+    // The authenticated sessions, by database and id. No inner map is empty.
+    private final ConcurrentMap<Integer, Map<Long, RouterSession>> byDatabase = new ConcurrentHashMap<>();
     private final KilledClients killed;
     private final DatabaseRules rules;
 
@@ -61,6 +65,31 @@ public final class Sessions {
         open.remove(session.client().id());
     }
 
+    /** Records that a session has left one database for another; either may be {@link ClientState#NO_DATABASE}. */
+    void switched(RouterSession session, int from, int to) {
+        long id = session.client().id();
+        byDatabase.computeIfPresent(from, (_, all) -> {
+            all.remove(id);
+            return all.isEmpty() ? null : all;
+        });
+        if (to != ClientState.NO_DATABASE) {
+            byDatabase.compute(to, (_, others) -> {
+                Map<Long, RouterSession> all = others == null ? new ConcurrentHashMap<>() : others;
+                all.put(id, session);
+                return all;
+            });
+        }
+    }
+
+    /** Whether a database has a client on this node. */
+    boolean hasAny(int database) {
+        return byDatabase.containsKey(database);
+    }
+
+    private Map<Long, RouterSession> in(int database) {
+        return byDatabase.getOrDefault(database, Map.of());
+    }
+
     public int count() {
         return open.size();
     }
@@ -71,7 +100,7 @@ public final class Sessions {
     }
 
     DatabaseClients of(int database) {
-        return new DatabaseClients(database, open, killed);
+        return new DatabaseClients(database, in(database), killed);
     }
 
     /** The settings that apply to all clients of a database. */
@@ -94,6 +123,11 @@ public final class Sessions {
         loopContexts.forEach(loopContext -> loopContext.listeners().enqueue(List.of(miss)));
     }
 
+    /** The current totals over one database's clients. */
+    public ClientStats stats(int database) {
+        return ClientStats.of(in(database).values());
+    }
+
     /** The current totals over all clients. */
     public ClientStats stats() {
         return ClientStats.of(open.values());
@@ -114,18 +148,12 @@ public final class Sessions {
 
     /** Resumes a database's clients after a pause. */
     private void resume(int database) {
-        for (RouterSession session : open.values()) {
-            if (session.clientState().databaseId() == database) {
-                session.resume();
-            }
-        }
+        in(database).values().forEach(RouterSession::resume);
     }
 
     /** Closes the connections of all clients of a database. */
     void disconnect(int database) {
-        open.values().stream()
-                .filter(session -> session.clientState().databaseId() == database)
-                .forEach(RouterSession::kill);
+        in(database).values().forEach(RouterSession::kill);
     }
 
     /** Checks a database's clients again after its users changed. Some may be disconnected. */
@@ -139,18 +167,17 @@ public final class Sessions {
     }
 
     private void forEachSession(int database, Consumer<RouterSession> action) {
-        for (LoopContext loopContext : loopContexts) {
-            loopContext.run(() -> of(database, loopContext).forEach(action));
-        }
+        // A session that enters the database later sees the change by itself.
+        in(database).values().stream()
+                .map(RouterSession::loopContext)
+                .distinct()
+                .forEach(loopContext ->
+                        loopContext.run(() -> of(database, loopContext).forEach(action)));
     }
 
     /** Must be called on the loop's thread. */
     private Stream<RouterSession> of(int database, LoopContext loopContext) {
-        return open.values().stream()
-                .filter(session -> session.loopContext() == loopContext)
-                .filter(session -> session.access()
-                        .filter(access -> access.databaseId() == database)
-                        .isPresent());
+        return in(database).values().stream().filter(session -> session.loopContext() == loopContext);
     }
 
     /**
@@ -159,7 +186,7 @@ public final class Sessions {
      */
     void tick() {
         rules.idle().apply(open.values());
-        credentials.takeNewlyKnown().forEach(this::usersChanged);
+        credentials.users().takeNewlyKnown().forEach(this::usersChanged);
     }
 
     /**

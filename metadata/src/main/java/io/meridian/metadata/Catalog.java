@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The databases that this node serves: the configured ones, and the active managed ones.
@@ -18,7 +19,10 @@ import java.util.function.Consumer;
  * lookups take no lock.
  */
 public final class Catalog {
+    private static final int PRELOADED_MAX = 64;
+
     private final List<Database> configured;
+    private final List<Database> preloaded;
     private final Optional<String> anonymous;
     private final Map<Integer, Database> byId = new ConcurrentSkipListMap<>();
     private final Map<String, Database> byName = new ConcurrentHashMap<>();
@@ -58,6 +62,11 @@ public final class Catalog {
             throw new IllegalArgumentException("there is no database " + anonymous.get());
         }
         this.configured = List.copyOf(configured);
+        this.preloaded = IntStream.range(0, configured.size())
+                .filter(i -> i < PRELOADED_MAX
+                        || anonymous.filter(configured.get(i).name()::equals).isPresent())
+                .mapToObj(configured::get)
+                .toList();
         this.anonymous = anonymous;
     }
 
@@ -137,6 +146,19 @@ public final class Catalog {
     /** The databases as the configuration file has them, even if they have been adopted since. */
     public List<Database> configured() {
         return configured;
+    }
+
+    /**
+     * The configured databases that a node keeps ready for clients at all times: the first 64 of the file, and the
+     * anonymous one. It loads the users and routes of the others when a client needs them.
+     */
+    public List<Database> preloaded() {
+        return preloaded;
+    }
+
+    /** The number of databases. */
+    public int size() {
+        return byName.size();
     }
 
     public Optional<Database> find(String name) {

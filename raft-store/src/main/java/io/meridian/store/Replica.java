@@ -341,6 +341,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     @Override
+    public Map<Integer, AclUsers> changedUsers() {
+        return state.users();
+    }
+
+    @Override
     public void readCounters(int database, Query query) {
         if (isReadable()) {
             state.readCounters(database, query);

@@ -18,7 +18,6 @@ final class AccessLookup {
     // The last valid token. Cached, because a client sends the same token with every request.
     private String cachedToken = "";
     private Optional<Access> cachedAccess = Optional.empty();
-    private long cachedVersion;
 
     AccessLookup(Credentials credentials) {
         this.credentials = credentials;
@@ -30,15 +29,13 @@ final class AccessLookup {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        long version = credentials.version();
-        if (version == cachedVersion && isCached(token)) {
+        if (cachedAccess.isPresent() && cachedAccess.get().isCurrent() && isCached(token)) {
             return cachedAccess;
         }
         Optional<Access> access = credentials.open(Bytes.of(token));
         if (access.filter(opened -> !opened.isProvisional()).isPresent()) {
             cachedAccess = access;
             cachedToken = token;
-            cachedVersion = version;
         }
         return access;
     }

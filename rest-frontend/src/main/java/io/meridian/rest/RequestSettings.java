@@ -30,10 +30,10 @@ final class RequestSettings {
     /** Revalidates the request's token. It was valid when the head arrived, but that may be long ago. */
     static Access access(RestRequest request, RestConnection connection) throws RestException {
         Access before = request.access().orElseThrow();
-        Credentials credentials = connection.server().router().credentials();
-        if (before.version() == credentials.version()) {
+        if (before.isCurrent()) {
             return before;
         }
+        Credentials credentials = connection.server().router().credentials();
         Reply.Failure refusal = RestErrors.UNAUTHORIZED;
         try {
             Optional<Access> now = credentials.reopened(before);

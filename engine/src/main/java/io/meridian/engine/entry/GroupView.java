@@ -3,6 +3,7 @@ package io.meridian.engine.entry;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.Collections;
@@ -65,6 +66,14 @@ public interface GroupView {
 
     /** The group's key ownership for each database that has moved, by database id, as applied here. */
     default Map<Integer, KeyOwnership> ownerships() {
+        return Collections.emptyMap();
+    }
+
+    /**
+     * The users that ACL commands have changed, by database id, as far as this view knows them. The map is immutable,
+     * and the same object until a user changes.
+     */
+    default Map<Integer, AclUsers> changedUsers() {
         return Collections.emptyMap();
     }
 

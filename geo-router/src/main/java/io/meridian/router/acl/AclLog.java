@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 
@@ -17,8 +18,18 @@ public final class AclLog {
 
     private static final int OBJECT_BYTES_MAX = 256;
 
-    private final Deque<Entry> entries = new ArrayDeque<>();
-    private long nextId;
+    /** The limit for all databases together. Beyond it, the database whose last denial is the oldest loses its log. */
+    private static final int ALL_ENTRIES_MAX = 20_000;
+
+    // In the order of each database's last denial.
+    private final LinkedHashMap<Integer, Log> logs = new LinkedHashMap<>();
+    private int size;
+
+    /** One database's denials, newest first. */
+    private static final class Log {
+        final Deque<Entry> entries = new ArrayDeque<>();
+        long nextId;
+    }
 
     /**
      * One denial.
@@ -37,38 +48,43 @@ public final class AclLog {
     private record Entry(long id, Denied denied, long count, long firstMillis, long lastMillis, String client) {}
 
     public synchronized void add(Denied denied, String client, long nowMillis) {
-        Entry before = null;
-        for (Entry entry : entries) {
-            if (entry.denied.equals(denied) && nowMillis - entry.lastMillis < GROUPING_MILLIS) {
-                before = entry;
-                break;
-            }
+        Log log = logs.computeIfAbsent(denied.database, _ -> new Log());
+        logs.putLast(denied.database, log);
+        Entry before = log.entries.stream()
+                .filter(entry -> entry.denied.equals(denied) && nowMillis - entry.lastMillis < GROUPING_MILLIS)
+                .findFirst()
+                .orElse(null);
+        if (before != null) {
+            log.entries.remove(before);
+            log.entries.addFirst(new Entry(before.id, denied, before.count + 1, before.firstMillis, nowMillis, client));
+            return;
         }
-        if (before == null) {
-            entries.addFirst(new Entry(nextId++, denied, 1, nowMillis, nowMillis, client));
-        } else {
-            entries.remove(before);
-            entries.addFirst(new Entry(before.id, denied, before.count + 1, before.firstMillis, nowMillis, client));
-        }
-        long databaseEntries = entries.stream()
-                .filter(entry -> entry.denied.database == denied.database)
-                .count();
-        if (databaseEntries > ENTRIES_MAX) {
-            entries.removeLastOccurrence(entries.stream()
-                    .filter(entry -> entry.denied.database == denied.database)
-                    .reduce((_, last) -> last)
-                    .orElseThrow());
+        log.entries.addFirst(new Entry(log.nextId++, denied, 1, nowMillis, nowMillis, client));
+        if (log.entries.size() > ENTRIES_MAX) {
+            log.entries.removeLast();
+        } else if (++size > ALL_ENTRIES_MAX) {
+            forget(logs.firstEntry().getKey());
         }
     }
 
+    /** ACL LOG RESET. As in Redis, the entry ids keep rising. */
     public synchronized void clear(int database) {
-        entries.removeIf(entry -> entry.denied.database == database);
+        Log log = logs.get(database);
+        if (log != null) {
+            size -= log.entries.size();
+            log.entries.clear();
+        }
+    }
+
+    /** Drops a database's log. */
+    public synchronized void forget(int database) {
+        clear(database);
+        logs.remove(database);
     }
 
     /** A database's denials, newest first. */
     public synchronized Reply report(int database, int count, long nowMillis) {
-        return new Reply.Array(entries.stream()
-                .filter(entry -> entry.denied.database == database)
+        return new Reply.Array(logs.getOrDefault(database, new Log()).entries.stream()
                 .limit(count)
                 .map(entry -> toReply(entry, nowMillis))
                 .toList());

@@ -19,29 +19,37 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.User;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.RouterErrors;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The users of all databases: those of the configuration, until clients change them. Only digests of secrets are
- * compared, never the secrets. Safe for any thread.
+ * Decides which database and user a credential opens. Only digests of secrets are compared, never the secrets. Safe for
+ * any thread.
+ *
+ * <p>A created database is selected only by something that names it: one of its issued tokens, a token from {@link
+ * #restToken}, or the login name {@code database/user}. Its tenant chooses its other passwords, and could otherwise
+ * capture a neighbour's logins. A configured database is also selected by a long password (ADR 0077).
  */
 public final class Credentials {
     /** The prefix of every token that {@link #restToken} creates. */
     private static final String TOKEN_PREFIX = "mrt_";
 
-    static final Reply.Failure USERS_NOT_LOADED = FailureKind.LOADING.failure("this node has not loaded the users yet");
+    /** The prefix of the tokens that are issued for managed databases. */
+    private static final String ISSUED_PREFIX = "mdb_";
 
+    static final Reply.Failure USERS_NOT_LOADED = FailureKind.LOADING.failure("this node has not loaded the users yet");
     private static final Reply.Failure BAD_NAME =
             new Reply.Failure("ERR Usernames can't contain '+' or '/': a login name has the form database/user+level");
 
@@ -50,66 +58,31 @@ public final class Credentials {
 
     private final Catalog catalog;
     private final CommandTable commands;
-    private final Map<Integer, DatabaseUsers> databases = new LinkedHashMap<>();
-    private final AtomicLong version = new AtomicLong();
-    private volatile IntConsumer listener = _ -> {};
+    private final ActiveUsers users;
+    private final PasswordIndex passwords = new PasswordIndex();
+    private final Set<String> configuredNames;
 
     public Credentials(Catalog catalog, CommandTable commands) {
         this.catalog = catalog;
         this.commands = commands;
-        for (Database database : catalog.databases()) {
-            databases.put(
-                    database.id(),
-                    new DatabaseUsers(database, catalog.anonymous().equals(Optional.of(database))));
-        }
+        this.users = new ActiveUsers(catalog);
+        this.configuredNames = catalog.configured().stream()
+                .flatMap(database -> database.users().stream())
+                .map(User::name)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Sets the listener for changes of a database's users. It usually runs on the applier's thread. */
-    public void onChange(IntConsumer changed) {
-        listener = changed;
-    }
-
-    /**
-     * Makes a replica the source of a database's users, in place of the configuration or an earlier replica.
-     *
-     * @param hasMoved whether the database started out in another group
-     */
-    public void follow(int database, GroupView from, boolean hasMoved) {
-        DatabaseUsers users = Objects.requireNonNull(databases.get(database));
-        users.follow(from, hasMoved, from.whenChanged(database, AclUsers.NUMBER, Bytes.EMPTY, () -> {
-            users.changed();
-            changed(users);
-        }));
-        if (hasMoved) {
-            changed(users);
-        }
-    }
-
-    /** Signals that a database's users may have changed. */
-    void changed(DatabaseUsers users) {
-        version.incrementAndGet();
-        listener.accept(users.database().id());
-    }
-
-    /** Invalidates a database's cached users, so that they are read again and tokens are looked up again. */
-    public void invalidate(int database) {
-        Objects.requireNonNull(databases.get(database)).changed();
-        version.incrementAndGet();
-    }
-
-    /** The users of those databases for which the local replica cannot supply the current list. */
-    List<DatabaseUsers> unavailableLocally() {
-        databases.values().stream().filter(DatabaseUsers::revertToReplica).forEach(this::changed);
-        return databases.values().stream().filter(DatabaseUsers::needsLeader).toList();
+    /** Sets the groups in which to look for the passwords of configured databases that are not active. */
+    public void attach(Supplier<List<GroupView>> groups) {
+        passwords.attach(groups);
     }
 
     public Catalog catalog() {
         return catalog;
     }
 
-    /** A number that changes whenever any user of any database changes. */
-    public long version() {
-        return version.get();
+    public ActiveUsers users() {
+        return users;
     }
 
     /**
@@ -149,116 +122,154 @@ public final class Credentials {
         String digest = AclUser.digestOf(password);
         int slash = name.indexOf('/');
         if (slash > 0) {
-            return catalog.find(name.substring(0, slash)).flatMap(database -> {
-                // Read before the lookup: the users may become known in between, after the lookup saw the configured
-                // ones.
-                boolean areKnown = Objects.requireNonNull(databases.get(database.id()))
-                        .current()
-                        .isKnown();
-                Optional<Access> access = lookUp(database.id(), Bytes.of(name.substring(slash + 1)), digest, level);
-                checkKnown(access, areKnown);
-                return access;
-            });
+            Bytes user = Bytes.of(name.substring(slash + 1));
+            return catalog.find(name.substring(0, slash))
+                    .map(users::of)
+                    .flatMap(of -> orNotLoaded(of, () -> lookUp(of, user, digest, level)));
+        }
+        Optional<Catalog.Login> issued = password.isEmpty() ? Optional.empty() : catalog.login(new AccessToken(digest));
+        // Users paste any token of a managed database into a URL, where the name is "default" or missing.
+        Optional<Access> byToken = issued.filter(login ->
+                        login.user().name().equals(name) || (login.database().isManaged() && name.equals(User.DEFAULT)))
+                .flatMap(login ->
+                        lookUp(users.of(login.database()), Bytes.of(login.user().name()), digest, level));
+        if (byToken.isPresent() || isIssued(issued, password)) {
+            return byToken;
+        }
+        Optional<RestToken> made = RestToken.parse(password).filter(RestToken::isOfCreatedDatabase);
+        if (made.isPresent()) {
+            return made.filter(token -> name.equals(User.DEFAULT) || token.user.equals(Bytes.of(name)))
+                    .flatMap(token -> findIn(token.database, token.user, token.digest, level));
         }
         Bytes user = Bytes.of(name);
-        Optional<Access> configured = password.isEmpty()
-                ? Optional.empty()
-                : catalog.login(name, AccessToken.of(password.toArray()))
-                        .flatMap(login -> lookUp(login.database().id(), user, digest, level));
-        if (configured.isPresent()) {
-            return configured;
-        }
+        boolean isOnlyOne = catalog.configured().size() == 1;
+        // A mistyped password for another database must not open one that needs no password.
+        boolean needsPassword = !isOnlyOne && !password.isEmpty();
+        return findConfigured(
+                digest,
+                isOnlyOne || password.length() >= STRONG_BYTES,
+                of -> needsPassword ? byPassword(of, user, digest, level) : lookUp(of, user, digest, level));
+    }
+
+    /** Whether a secret is or was the token of one database, and so must not be tried on the others. */
+    private static boolean isIssued(Optional<Catalog.Login> login, Bytes secret) {
+        return login.filter(known -> known.database().isCreated()).isPresent() || hasPrefix(secret, ISSUED_PREFIX);
+    }
+
+    private static boolean hasPrefix(Bytes secret, String prefix) {
+        return secret.length() >= prefix.length()
+                && secret.slice(0, prefix.length()).equals(Bytes.of(prefix));
+    }
+
+    /**
+     * The first access that a configured database grants.
+     *
+     * @param mayBeAny false to try only the anonymous database
+     */
+    private Optional<Access> findConfigured(
+            String digest, boolean mayBeAny, Function<DatabaseUsers, Optional<Access>> attempt) {
         boolean areKnown = true;
-        for (DatabaseUsers users : databases.values()) {
-            areKnown &= users.current().isKnown();
-            boolean isCandidate = databases.size() == 1 || isOpen(users) || password.length() >= STRONG_BYTES;
-            // A mistyped password for another database must not open one that needs no password.
-            boolean needsPassword = databases.size() > 1 && !password.isEmpty();
-            Optional<Access> access = isCandidate && (!needsPassword || users.has(user, digest))
-                    ? lookUp(users.database().id(), user, digest, level)
-                    : Optional.empty();
+        for (Database database : catalog.preloaded()) {
+            DatabaseUsers of = users.of(database.id()).orElse(null);
+            if (of == null) {
+                continue;
+            }
+            // Read before the lookup: the users may become known in between, after the lookup saw the configured ones.
+            areKnown &= of.current().isKnown();
+            Optional<Access> access = mayBeAny || of.isOpen() ? attempt.apply(of) : Optional.empty();
             if (access.isPresent()) {
                 return access;
             }
         }
-        checkKnown(Optional.empty(), areKnown);
+        if (mayBeAny && catalog.preloaded().size() < catalog.configured().size()) {
+            areKnown &= passwords.isComplete();
+            for (int database : passwords.databasesWith(digest)) {
+                Optional<Access> access = users.of(database).flatMap(of -> orNotLoaded(of, () -> attempt.apply(of)));
+                if (access.isPresent()) {
+                    return access;
+                }
+            }
+        }
+        if (!areKnown) {
+            throw new CommandException(USERS_NOT_LOADED);
+        }
         return Optional.empty();
     }
 
     /**
-     * The user name that a client gave, if any database has such a user. Otherwise empty, because the argument may be a
+     * The user name that a client gave, if it is known to be one. Otherwise empty, because the argument may be a
      * misplaced password.
      */
     public String knownUser(Bytes given) {
         String named = given.toString();
         int plus = named.indexOf('+');
         String withoutLevel = plus < 0 ? named : named.substring(0, plus);
-        String name = withoutLevel.substring(withoutLevel.indexOf('/') + 1);
+        int slash = withoutLevel.indexOf('/');
+        String name = withoutLevel.substring(slash + 1);
         Bytes user = Bytes.of(name);
-        return databases.values().stream()
-                        .anyMatch(users -> users.current().all().containsKey(user))
-                ? name
-                : "";
+        Optional<Database> chosen = slash < 0 ? Optional.empty() : catalog.find(withoutLevel.substring(0, slash));
+        boolean isKnown = name.equals(User.DEFAULT)
+                || configuredNames.contains(name)
+                || Stream.concat(chosen.stream(), catalog.preloaded().stream())
+                        .flatMap(database -> users.find(database.id()).stream())
+                        .anyMatch(of -> of.current().all().containsKey(user));
+        return isKnown ? name : "";
     }
 
-    /** Throws if a user was not found while some users are still unknown, because it may yet turn out to exist. */
-    private static void checkKnown(Optional<Access> found, boolean areKnown) {
+    /** Runs a lookup, and throws if it fails while the users are unknown, because the user may yet exist. */
+    private Optional<Access> orNotLoaded(DatabaseUsers of, Supplier<Optional<Access>> lookup) {
+        // Read before the lookup, as in findConfigured.
+        boolean areKnown = of.current().isKnown();
+        Optional<Access> found = lookup.get();
         if (found.isEmpty() && !areKnown) {
-            throw new CommandException(USERS_NOT_LOADED);
+            throw new CommandException(users.isPreloaded(of.id()) ? USERS_NOT_LOADED : RouterErrors.LOOKUP_PENDING);
         }
-    }
-
-    /** Whether clients may use the database without authenticating. */
-    private boolean isOpen(DatabaseUsers users) {
-        return catalog.anonymous().equals(Optional.of(users.database()));
+        return found;
     }
 
     /**
      * The access of the user with this password. A user without passwords is accepted only in the anonymous database.
      */
-    private Optional<Access> lookUp(int database, Bytes name, String digest, Optional<Consistency> level) {
-        long usersVersion = version.get();
-        return Optional.ofNullable(databases.get(database)).flatMap(users -> {
-            DatabaseUsers.Snapshot now = users.current();
-            return Optional.ofNullable(now.all().get(name))
-                    .filter(user ->
-                            user.acceptsPassword(digest) && (!user.passwords().isEmpty() || isOpen(users)))
-                    .map(_ -> access(usersVersion, digest, users.database(), now, true, name, level));
-        });
+    private Optional<Access> lookUp(DatabaseUsers of, Bytes name, String digest, Optional<Consistency> level) {
+        Access.Version version = of.version();
+        DatabaseUsers.Snapshot now = of.current();
+        return Optional.ofNullable(now.all().get(name))
+                .filter(user ->
+                        user.acceptsPassword(digest) && (!user.passwords().isEmpty() || of.isOpen()))
+                // Checked after the version was read, so that a later removal outdates the access.
+                .filter(_ -> catalog.find(of.id()).isPresent())
+                .map(_ -> access(version, digest, now, true, name, level));
     }
 
     /**
      * Builds a user's access.
      *
-     * @param usersVersion the version of the users, read before the lookup
+     * @param version the version of the users, read before the lookup
      * @param digest the digest of the given password; empty if there was none
-     * @param users the database's users, which include this one
+     * @param all the database's users, which include this one
      * @param mayBeUnverified false for a client that authenticated while the users were known
      */
     private Access access(
-            long usersVersion,
+            Access.Version version,
             String digest,
-            Database database,
-            DatabaseUsers.Snapshot users,
+            DatabaseUsers.Snapshot all,
             boolean mayBeUnverified,
             Bytes name,
             Optional<Consistency> level) {
-        AclUser user = Objects.requireNonNull(users.all().get(name));
-        Bytes rights = users.rightsOf(name);
+        AclUser user = Objects.requireNonNull(all.all().get(name));
+        Bytes rights = all.rightsOf(name);
         return new Access(
                 name.toString(),
-                database.name(),
-                database.id(),
+                all.database().id(),
                 commands.permissionsOf(rights),
                 rights,
-                !users.isKnown(),
-                mayBeUnverified && !users.isKnown(),
+                !all.isKnown(),
+                mayBeUnverified && !all.isKnown(),
                 user.createdIndex(),
                 digest,
-                usersVersion,
+                version,
                 level.or(() -> levelOf(user)),
-                database.resp(),
-                database.rest());
+                all.database());
     }
 
     private static Optional<Consistency> levelOf(AclUser user) {
@@ -266,59 +277,82 @@ public final class Credentials {
     }
 
     /**
-     * The current form of an access after users changed. Empty if its user was deleted, even if the name was reused.
+     * The current form of an access after its database or the users changed. Empty if the database was removed, if the
+     * user's token was rotated, or if the user was deleted, even if the name was reused.
      */
     public Optional<Access> renewed(Access before) {
-        long usersVersion = version.get();
-        DatabaseUsers users = Objects.requireNonNull(databases.get(before.databaseId()));
-        DatabaseUsers.Snapshot now = users.current();
+        DatabaseUsers of = users.find(before.databaseId()).orElse(null);
+        if (of == null) {
+            return Optional.empty();
+        }
+        Access.Version version = of.version();
+        DatabaseUsers.Snapshot now = of.current();
+        if (catalog.find(of.id()).isEmpty() || isRotated(before, now.database())) {
+            return Optional.empty();
+        }
         Bytes name = Bytes.of(before.user());
         // As in Redis, disabling a user does not affect its existing connections.
         return Optional.ofNullable(now.all().get(name))
                 .filter(user ->
                         before.isUnverified() ? accepts(user, before.digest()) : user.createdIndex() == before.born())
-                .map(_ -> access(
-                        usersVersion,
-                        before.digest(),
-                        users.database(),
-                        now,
-                        before.isUnverified(),
-                        name,
-                        before.level()));
+                .map(_ -> access(version, before.digest(), now, before.isUnverified(), name, before.level()));
+    }
+
+    /** Whether the user has another token now. Its other passwords may have been set by whoever had the old one. */
+    private static boolean isRotated(Access before, Database now) {
+        return !tokenOf(before.definition(), before.user()).equals(tokenOf(now, before.user()));
+    }
+
+    private static Optional<AccessToken> tokenOf(Database database, String name) {
+        return database.users().stream()
+                .filter(user -> user.name().equals(name))
+                .map(User::token)
+                .findFirst();
     }
 
     /**
-     * Authenticates by token alone: a configured token that its user still has, the password of a default user, or a
-     * token from {@link #restToken}. Throws CommandException if this node cannot decide yet.
+     * Authenticates by token alone: a configured or issued token that its user still has, the password of a configured
+     * database's default user, or a token from {@link #restToken}. Throws CommandException if this node cannot decide
+     * yet.
      */
     public Optional<Access> open(Bytes token) {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Access> configured = catalog.login(AccessToken.of(token.toArray()))
-                .flatMap(login -> byPassword(
-                        login.database().id(),
-                        Bytes.of(login.user().name()),
-                        login.user().token().sha256()));
-        if (configured.isPresent()) {
-            return configured;
+        String digest = AclUser.digestOf(token);
+        Optional<Catalog.Login> issued = catalog.login(new AccessToken(digest));
+        Optional<Access> byToken = issued.flatMap(login ->
+                byPassword(users.of(login.database()), Bytes.of(login.user().name()), digest, Optional.empty()));
+        if (byToken.isPresent() || isIssued(issued, token)) {
+            return byToken;
         }
-        String text = token.toString();
-        if (!text.startsWith(TOKEN_PREFIX)) {
-            return databases.size() == 1 || token.length() >= STRONG_BYTES
-                    ? findIn(databases.keySet(), AclUsers.DEFAULT, AclUser.digestOf(token))
-                    : Optional.empty();
+        if (hasPrefix(token, TOKEN_PREFIX)) {
+            return RestToken.parse(token)
+                    .flatMap(made -> findIn(made.database, made.user, made.digest, Optional.empty()));
         }
-        try {
-            ByteReader in =
-                    new ByteReader(Bytes.of(Base64.getUrlDecoder().decode(text.substring(TOKEN_PREFIX.length()))));
-            int database = (int) in.varint();
-            Bytes user = in.bytes();
-            String digest = AclUser.digestOf(in.bytes());
-            return databases.containsKey(database) ? findIn(Set.of(database), user, digest) : Optional.empty();
-        } catch (IllegalArgumentException | CorruptBytesException _) {
-            // Not a token from restToken.
-            return Optional.empty();
+        return catalog.configured().size() == 1 || token.length() >= STRONG_BYTES
+                ? findConfigured(digest, true, of -> byPassword(of, AclUsers.DEFAULT, digest, Optional.empty()))
+                : Optional.empty();
+    }
+
+    /** The contents of a token from {@link #restToken}. */
+    private record RestToken(int database, Bytes user, String digest) {
+        static Optional<RestToken> parse(Bytes token) {
+            if (!hasPrefix(token, TOKEN_PREFIX)) {
+                return Optional.empty();
+            }
+            try {
+                ByteReader in = new ByteReader(
+                        Bytes.of(Base64.getUrlDecoder().decode(token.toString().substring(TOKEN_PREFIX.length()))));
+                return Optional.of(new RestToken((int) in.varint(), in.bytes(), AclUser.digestOf(in.bytes())));
+            } catch (IllegalArgumentException | CorruptBytesException _) {
+                // Some other password with the same prefix.
+                return Optional.empty();
+            }
+        }
+
+        boolean isOfCreatedDatabase() {
+            return database > Database.CONFIGURED_ID_MAX;
         }
     }
 
@@ -327,71 +361,54 @@ public final class Credentials {
      * like {@link #open(Bytes)}.
      */
     public Optional<Access> reopened(Access before) {
-        return findIn(Set.of(before.databaseId()), Bytes.of(before.user()), before.digest());
+        return findIn(before.databaseId(), Bytes.of(before.user()), before.digest(), Optional.empty())
+                .filter(now -> !isRotated(before, now.definition()));
     }
 
-    /** The access to the first of these databases that has a user with this name and password. */
-    private Optional<Access> findIn(Set<Integer> ids, Bytes name, String digest) {
-        // Read before the lookup, as in find.
-        boolean areKnown = ids.stream()
-                .allMatch(id ->
-                        Objects.requireNonNull(databases.get(id)).current().isKnown());
-        Optional<Access> access = ids.stream()
-                .flatMap(id -> byPassword(id, name, digest).stream())
-                .findFirst();
-        checkKnown(access, areKnown);
-        return access;
+    /** The access to a database, if it exists and has a user with this name and password. */
+    private Optional<Access> findIn(int database, Bytes name, String digest, Optional<Consistency> level) {
+        return users.of(database).flatMap(of -> orNotLoaded(of, () -> byPassword(of, name, digest, level)));
     }
 
     /**
      * The access of a user through one of its passwords. A revoked token stays invalid even if the user becomes nopass.
      */
-    private Optional<Access> byPassword(int database, Bytes name, String digest) {
-        return Optional.ofNullable(databases.get(database))
-                .filter(users -> users.has(name, digest))
-                .flatMap(_ -> lookUp(database, name, digest, Optional.empty()));
+    private Optional<Access> byPassword(DatabaseUsers of, Bytes name, String digest, Optional<Consistency> level) {
+        return of.current().has(name, digest) ? lookUp(of, name, digest, level) : Optional.empty();
     }
 
     /** Creates a user's REST token; empty if the password is wrong or the user does not exist. */
     public Optional<String> restToken(int database, Bytes user, Bytes password) {
-        return byPassword(database, user, AclUser.digestOf(password)).map(_ -> {
-            ByteWriter out = new ByteWriter(user.length() + password.length() + 8);
-            out.varint(database);
-            out.bytes(user);
-            out.bytes(password);
-            return TOKEN_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
-        });
+        return users.of(database)
+                .flatMap(of -> byPassword(of, user, AclUser.digestOf(password), Optional.empty()))
+                .map(_ -> {
+                    ByteWriter out = new ByteWriter(user.length() + password.length() + 8);
+                    out.varint(database);
+                    out.bytes(user);
+                    out.bytes(password);
+                    return TOKEN_PREFIX
+                            + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
+                });
     }
 
-    /**
-     * The databases whose users have become known since the last call. Their existing clients must be checked again.
-     */
-    public List<Integer> takeNewlyKnown() {
-        return databases.values().stream()
-                .filter(DatabaseUsers::takeNewlyKnown)
-                .map(users -> users.database().id())
-                .toList();
-    }
-
-    /** Whether any user has a password. */
+    /** Whether any user has a password; false only if the anonymous database is the only one and has none. */
     public boolean hasPasswords() {
-        return databases.values().stream()
-                .flatMap(users -> users.current().all().values().stream())
-                .anyMatch(user -> !user.passwords().isEmpty());
+        return catalog.size() != 1
+                || catalog.anonymous()
+                        .map(only -> users.of(only).current().all().values().stream()
+                                .anyMatch(user -> !user.passwords().isEmpty()))
+                        .orElse(true);
     }
 
     /** The access of an unauthenticated connection; empty if authentication is required. */
     public Optional<Access> anonymous() {
-        long usersVersion = version.get();
-        return catalog.anonymous()
-                .map(database -> Objects.requireNonNull(databases.get(database.id())))
-                .flatMap(users -> {
-                    DatabaseUsers.Snapshot now = users.current();
-                    return Optional.ofNullable(now.all().get(AclUsers.DEFAULT))
-                            .filter(user -> accepts(user, ""))
-                            .map(_ -> access(
-                                    usersVersion, "", users.database(), now, true, AclUsers.DEFAULT, Optional.empty()));
-                });
+        return catalog.anonymous().map(users::of).flatMap(of -> {
+            Access.Version version = of.version();
+            DatabaseUsers.Snapshot now = of.current();
+            return Optional.ofNullable(now.all().get(AclUsers.DEFAULT))
+                    .filter(user -> accepts(user, ""))
+                    .map(_ -> access(version, "", now, true, AclUsers.DEFAULT, Optional.empty()));
+        });
     }
 
     /** Whether a client that authenticated against the configured users would still be accepted. */
@@ -406,7 +423,7 @@ public final class Credentials {
      */
     public Args withoutPasswords(Spec command, Args line, int database) {
         List<Bytes> args = new ArrayList<>(line.bytesFrom(0));
-        DatabaseUsers users = Objects.requireNonNull(databases.get(database));
+        DatabaseUsers of = users.of(database).orElseThrow(() -> new CommandException(RouterErrors.NO_DATABASE));
         // In a command without rules, all arguments are user names, whatever they look like.
         boolean hasRules = command.has(Flag.SECRETS);
         if (hasRules
@@ -424,12 +441,12 @@ public final class Credentials {
                 args.set(i, Bytes.of((word.at(0) == '>' ? "#" : "!") + AclUser.digestOf(rest)));
             } else if (word.toString().toUpperCase(Locale.ROOT).startsWith(AclUser.LEVEL)) {
                 checkLevel(word);
-            } else if (word.isWord("NOPASS") && !isOpen(users)) {
+            } else if (word.isWord("NOPASS") && !of.isOpen()) {
                 throw AclUser.refused(word, "clients of this database have to authenticate");
             }
         }
         Args prepared = Args.of(args);
-        prepared.attach(users.configured());
+        prepared.attach(of.configured());
         return prepared;
     }
 

@@ -8,10 +8,12 @@ import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseView;
+import io.meridian.router.common.Access;
 import io.meridian.router.route.FeedWire;
 import io.meridian.router.route.RemoteReplica;
 import java.util.Arrays;
@@ -37,16 +39,22 @@ final class DatabaseUsers {
     /** A distrusted replica is trusted again once its staleness is at most this. */
     private static final long FRESH_MILLIS = 1_000;
 
-    private static final List<Bytes> ALL_RULES = rules("allkeys allchannels +@all");
+    /** For how many ticks a stale replica's users are withheld at first, so that the leader can supply newer ones. */
+    private static final int LEADER_WAIT_TICKS = 2;
 
-    /** The ACL rules of a read-only user, who may neither enumerate all keys nor run anything that can write. */
-    private static final List<Bytes> READER_RULES = rules("allkeys allchannels +@all -@write -@admin -@dangerous -scan"
+    private static final AclUser WRITER = AclUser.NEW.with(rules("allkeys allchannels +@all"));
+
+    /** A read-only user, who may neither enumerate all keys nor run anything that can write. */
+    private static final AclUser READER = WRITER.with(rules("-@write -@admin -@dangerous -scan"
             + " -cluster|getkeysinslot -cluster|countkeysinslot -publish -spublish -eval -evalsha -fcall"
-            + " -script|load -script|flush +role");
+            + " -script|load -script|flush +role"));
 
-    private final Database database;
-    private final NavigableMap<Bytes, AclUser> configured = new TreeMap<>();
-    private final Bytes encoded;
+    /** The read-only token of a created database is meant for web pages, and must not reveal any key's name. */
+    private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey"));
+
+    private final int id;
+    private final boolean isOpen;
+    private final AtomicLong version = new AtomicLong();
     private volatile @Nullable GroupView followed;
     private volatile boolean hasMoved;
     private Runnable unwatchReplica = () -> {};
@@ -57,65 +65,116 @@ final class DatabaseUsers {
     private volatile boolean isFromLeader;
     private Bytes leaderList = Bytes.EMPTY;
     private boolean wasKnown;
+    // Guarded by the monitor. Positive while a stale replica's users are withheld.
+    private int leaderWaitTicks;
 
     /**
      * A snapshot of the users.
      *
      * @param isKnown whether they match the group's state; otherwise they are the configured users, or may be
      *     outdated
+     * @param changed what ACL commands have changed
      * @param rights each user's encoded permissions for scripts, computed on first use
      */
-    record Snapshot(boolean isKnown, NavigableMap<Bytes, AclUser> all, Map<Bytes, Bytes> rights) {
-        Snapshot(boolean isKnown, NavigableMap<Bytes, AclUser> all) {
-            this(isKnown, all, new ConcurrentHashMap<>());
-        }
-
+    record Snapshot(
+            Database database,
+            boolean isKnown,
+            AclUsers changed,
+            NavigableMap<Bytes, AclUser> all,
+            Map<Bytes, Bytes> rights) {
         /** One user's encoded permissions. */
         Bytes rightsOf(Bytes name) {
             return rights.computeIfAbsent(
                     name,
                     _ -> Objects.requireNonNull(all.get(name)).rights(name).encoded());
         }
+
+        /** Whether a user with this name has a password with this digest. */
+        boolean has(Bytes name, String digest) {
+            AclUser user = all.get(name);
+            return user != null && user.passwords().contains(digest);
+        }
     }
 
-    /** @param isOpen whether unauthenticated clients may use the database */
-    DatabaseUsers(Database database, boolean isOpen) {
-        this.database = database;
-        for (User user : database.users()) {
-            configured.put(
-                    Bytes.of(user.name()), userOf(user, isOpen && user.name().equals(User.DEFAULT)));
-        }
-        if (isOpen) {
-            configured.putIfAbsent(
-                    AclUsers.DEFAULT, AclUser.NEW.with(rules("on nopass")).with(ALL_RULES));
-        }
-        this.current = new Snapshot(true, configured);
-        this.encoded = AclUsers.encoded(configured);
+    /**
+     * @param isOpen whether unauthenticated clients may use the database
+     * @param isOnDemand whether the users are loaded for a client. The leader has then not been asked for them while
+     *     the replica fell behind, so the replica's may include one that was deleted long ago
+     */
+    DatabaseUsers(Database database, boolean isOpen, boolean isOnDemand) {
+        this.id = database.id();
+        this.isOpen = isOpen;
+        this.leaderWaitTicks = isOnDemand ? LEADER_WAIT_TICKS : 0;
+        this.current = snapshot(database, true, AclUsers.NONE);
+    }
+
+    private Snapshot snapshot(Database database, boolean isKnown, AclUsers changed) {
+        return new Snapshot(database, isKnown, changed, changed.all(usersOf(database)), new ConcurrentHashMap<>());
     }
 
     private static List<Bytes> rules(String text) {
         return Arrays.stream(text.split(" ")).map(Bytes::of).toList();
     }
 
-    private static AclUser userOf(User user, boolean isOpen) {
-        AclUser rights = AclUser.NEW.with(user.isReadOnly() ? READER_RULES : ALL_RULES);
-        return new AclUser(
-                true,
-                isOpen,
-                false,
-                List.of(user.token().sha256()),
-                user.consistency().map(Consistency::text).orElse(""),
-                rights.selectors(),
-                0);
+    /** The users in a database's configuration or record. */
+    private NavigableMap<Bytes, AclUser> usersOf(Database database) {
+        NavigableMap<Bytes, AclUser> users = new TreeMap<>();
+        AclUser reader = database.isCreated() ? PUBLIC_READER : READER;
+        for (User user : database.users()) {
+            users.put(
+                    Bytes.of(user.name()),
+                    new AclUser(
+                            true,
+                            isOpen && user.name().equals(User.DEFAULT),
+                            false,
+                            List.of(user.token().sha256()),
+                            user.consistency().map(Consistency::text).orElse(""),
+                            (user.isReadOnly() ? reader : WRITER).selectors(),
+                            0));
+        }
+        if (isOpen) {
+            users.putIfAbsent(AclUsers.DEFAULT, WRITER.with(rules("on nopass")));
+        }
+        return users;
+    }
+
+    int id() {
+        return id;
+    }
+
+    boolean isOpen() {
+        return isOpen;
     }
 
     Database database() {
-        return database;
+        return current.database();
     }
 
-    /** The configured users, encoded as they are attached to ACL commands. */
+    /** Switches to the catalog's current version of the database. */
+    // Each version is one object, and comparing the contents would cost more than rebuilding the users.
+    @SuppressWarnings("ReferenceEquality")
+    synchronized void redefine(Catalog catalog) {
+        // Read under the monitor, so that an older version never replaces a newer one.
+        Database now = catalog.find(id).orElse(database());
+        if (now != database()) {
+            current = snapshot(now, current.isKnown(), current.changed());
+            outdate();
+        }
+    }
+
+    /** The users in the database's configuration or record, encoded as they are attached to ACL commands. */
     Bytes configured() {
-        return encoded;
+        return AclUsers.encoded(usersOf(database()));
+    }
+
+    /** The current version. Read it before the users, so that a change in between outdates the access. */
+    Access.Version version() {
+        return new Access.Version(version, version.get());
+    }
+
+    /** Outdates every access that was granted so far. */
+    void outdate() {
+        version.incrementAndGet();
     }
 
     /**
@@ -125,7 +184,7 @@ final class DatabaseUsers {
      */
     synchronized void follow(GroupView from, boolean moved, Runnable unwatch) {
         if (followed == null) {
-            current = new Snapshot(false, configured);
+            current = snapshot(database(), false, AclUsers.NONE);
         }
         unwatchReplica.run();
         unwatchReplica = unwatch;
@@ -134,9 +193,15 @@ final class DatabaseUsers {
         changed();
     }
 
+    /** Stops watching the replica, and outdates every access for good. */
+    synchronized void close() {
+        version.set(Long.MIN_VALUE);
+        unwatchReplica.run();
+    }
+
     /** Whether a replica has the users. After a move, it has them only once it has applied that move. */
     private boolean hasUsers(GroupView from) {
-        KeyOwnership ownership = from.ownerships().get(database.id());
+        KeyOwnership ownership = from.ownerships().get(id);
         return ownership == null ? !hasMoved : ownership.next().main().equals(from.group());
     }
 
@@ -157,10 +222,14 @@ final class DatabaseUsers {
         return current;
     }
 
-    /** Whether a user with this name has a password with this digest. */
-    boolean has(Bytes name, String digest) {
-        AclUser user = current().all().get(name);
-        return user != null && user.passwords().contains(digest);
+    /** Counts one second of the wait for the leader's users. */
+    synchronized void tick() {
+        leaderWaitTicks = Math.max(0, leaderWaitTicks - 1);
+    }
+
+    /** Accepts a stale replica's users from now on, because no leader can supply newer ones. */
+    synchronized void stopWaitingForLeader() {
+        leaderWaitTicks = 0;
     }
 
     /** Whether the leader must be asked, because the local replica cannot supply the current users. */
@@ -226,7 +295,8 @@ final class DatabaseUsers {
      */
     private synchronized void refresh(GroupView from) {
         long count = changes.get();
-        if (loadedChanges == count || (isFromLeader && isBehind(from))) {
+        boolean prefersLeader = isFromLeader || (leaderWaitTicks > 0 && !current.isKnown());
+        if (loadedChanges == count || (prefersLeader && isBehind(from))) {
             return;
         }
         if (hasUsers(from) && loadFrom(from)) {
@@ -234,7 +304,7 @@ final class DatabaseUsers {
         } else if (current.isKnown() && !isFromLeader && !isRemote(from)) {
             // The users changed, and this replica cannot supply them. With an upstream the update is merely pending:
             // the old users stay valid, and the leader is asked.
-            current = new Snapshot(false, current.all());
+            current = snapshot(database(), false, current.changed());
         }
     }
 
@@ -244,7 +314,7 @@ final class DatabaseUsers {
 
     /** The upstream's latest view of the database. */
     private Optional<DatabaseView> upstreamView(GroupView from) {
-        return from instanceof RemoteReplica remote ? remote.viewOf(database.id()) : Optional.empty();
+        return from instanceof RemoteReplica remote ? remote.viewOf(id) : Optional.empty();
     }
 
     /** Loads the users from a replica; returns false if it has none to offer. */
@@ -254,12 +324,12 @@ final class DatabaseUsers {
             view.ifPresent(leaderList -> current = decoded(FeedWire.bytes(leaderList.getUsers())));
             return view.isPresent();
         }
-        Optional<AclUsers> users = own.users(database.id());
-        users.ifPresent(changed -> current = new Snapshot(true, changed.all(configured)));
+        Optional<AclUsers> users = own.users(id);
+        users.ifPresent(changed -> current = snapshot(database(), true, changed));
         return users.isPresent();
     }
 
     private Snapshot decoded(Bytes changed) {
-        return new Snapshot(true, AclUsers.readFrom(new ByteReader(changed)).all(configured));
+        return snapshot(database(), true, AclUsers.readFrom(new ByteReader(changed)));
     }
 }

@@ -25,13 +25,13 @@ public final class UsersFromLeader {
     private static final Args USERS_COMMAND = Args.of("MERIDIAN", "USERS");
 
     private final NodeContext context;
-    private final Credentials credentials;
+    private final ActiveUsers active;
     private final Layouts layouts;
     private final Peers peers;
 
-    public UsersFromLeader(NodeContext context, Credentials credentials, Layouts layouts, Peers peers) {
+    public UsersFromLeader(NodeContext context, ActiveUsers active, Layouts layouts, Peers peers) {
         this.context = context;
-        this.credentials = credentials;
+        this.active = active;
         this.layouts = layouts;
         this.peers = peers;
     }
@@ -43,16 +43,35 @@ public final class UsersFromLeader {
 
     /** Requests all users that are unavailable locally. Call about once a second; the answers arrive asynchronously. */
     public void fetch() {
-        for (DatabaseUsers users : credentials.unavailableLocally()) {
-            GroupRoute route = layouts.of(users.database().id()).now().main();
-            String leader = route.leader().orElse("");
-            if (leader.isEmpty()) {
-                route.failed("", "");
-            } else if (!leader.equals(context.self())) {
-                Peers.ForwardedRead read = Peers.ForwardedRead.newest(
-                        route.name(), route.epoch(), users.database().id(), USERS_COMMAND);
-                peers.read(leader, read, new Answer(users, route, leader));
+        for (DatabaseUsers users : active.all()) {
+            users.tick();
+            if (users.revertToReplica()) {
+                active.changed(users);
             }
+            if (users.needsLeader()) {
+                layouts.find(users.id()).ifPresent(layout -> fetch(users, layout.main()));
+            }
+        }
+    }
+
+    /** Requests the users of a database that has just become active, unless its replica or upstream supplies them. */
+    public void fetchFirst(int database, GroupRoute main) {
+        if (!main.isRemote() || !main.view().isLive()) {
+            active.find(database).filter(DatabaseUsers::needsLeader).ifPresent(users -> fetch(users, main));
+        }
+    }
+
+    private void fetch(DatabaseUsers users, GroupRoute route) {
+        String leader = route.leader().orElse("");
+        if (leader.isEmpty()) {
+            route.failed("", "");
+        }
+        if (leader.isEmpty() || leader.equals(context.self())) {
+            users.stopWaitingForLeader();
+        } else {
+            Peers.ForwardedRead read =
+                    Peers.ForwardedRead.newest(route.name(), route.epoch(), users.id(), USERS_COMMAND);
+            peers.read(leader, read, new Answer(users, route, leader));
         }
     }
 
@@ -79,7 +98,7 @@ public final class UsersFromLeader {
             }
             try {
                 if (users.acceptFromLeader(changed.bytes())) {
-                    credentials.changed(users);
+                    active.changed(users);
                 }
             } catch (CorruptBytesException unknown) {
                 LOG.warn("{} returned the users of {} in a format that this version cannot read", node(), route.name());
@@ -88,6 +107,7 @@ public final class UsersFromLeader {
 
         @Override
         public void failed(String reason) {
+            users.stopWaitingForLeader();
             var _ = reportFailure(route);
         }
     }

@@ -4,7 +4,9 @@ package io.meridian.router.common;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.Permissions;
 import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What a credential grants: access to one database as one user.
@@ -18,13 +20,12 @@ import java.util.Optional;
  *     again once they are known
  * @param born distinguishes successive users of the same name, see {@link io.meridian.engine.acl.AclUser}
  * @param digest the digest of the password that was used; empty if there was none
- * @param version the version of the users at the time of the lookup
+ * @param version the version of the database's users and settings at the time of the lookup
  * @param level the user's own consistency level, which overrides the database's defaults
- * @param restLevel the database's default level for REST; {@code respLevel} is the one for RESP
+ * @param definition the database's settings at the time of the lookup
  */
 public record Access(
         String user,
-        String database,
         int databaseId,
         Permissions permissions,
         Bytes rights,
@@ -32,10 +33,36 @@ public record Access(
         boolean isUnverified,
         long born,
         String digest,
-        long version,
+        Version version,
         Optional<Consistency> level,
-        Consistency respLevel,
-        Consistency restLevel) {
+        Database definition) {
+    /**
+     * A version of one database's users and settings.
+     *
+     * @param latest rises with each change; negative once the node no longer follows the changes
+     */
+    public record Version(AtomicLong latest, long seen) {}
+
+    /** Whether neither the database nor its users have changed since the lookup; cheap enough for every command. */
+    public boolean isCurrent() {
+        return version.seen >= 0 && version.latest.get() == version.seen;
+    }
+
+    /** The database's name. */
+    public String database() {
+        return definition.name();
+    }
+
+    /** The database's default level for RESP. */
+    public Consistency respLevel() {
+        return definition.resp();
+    }
+
+    /** The database's default level for REST. */
+    public Consistency restLevel() {
+        return definition.rest();
+    }
+
     /** The consistency level of a new session on the given frontend. */
     public Consistency levelFor(Frontend frontend) {
         return level.orElse(frontend.defaultLevel(this));

@@ -25,6 +25,13 @@ public final class RouterErrors {
     public static final Reply.Failure READ_ABORTED =
             new Reply.Failure("ERR read aborted: the leader changed and pipeline order could not be kept; retry");
 
+    /** The error for a login that this node can decide shortly. A frontend holds the login for a while instead. */
+    public static final Reply.Failure LOOKUP_PENDING =
+            FailureKind.LOADING.failure("this node has not loaded the database yet; try again");
+
+    /** The error for a command whose database was removed while the client was connected. */
+    public static final Reply.Failure NO_DATABASE = new Reply.Failure("ERR the database has been deleted");
+
     private RouterErrors() {}
 
     /** The error for a request that was certainly not applied, and is safe to retry. */

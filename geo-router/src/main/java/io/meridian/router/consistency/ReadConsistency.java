@@ -38,6 +38,8 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     private final MinIndexes minIndexes;
     private final LastRead last = new LastRead();
     private Consistency level = Consistency.SESSION;
+    // Whether the level follows the default, because the client has not chosen one.
+    private boolean isDefault;
 
     public ReadConsistency(
             ClientContext client,
@@ -66,7 +68,21 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     /** Sets the level of all later reads. */
     public void level(Consistency newLevel) {
         level = newLevel;
+        isDefault = false;
         clientState.level(newLevel.text());
+    }
+
+    /** Sets the level that applies until the client chooses another. */
+    public void useDefault(Consistency initial) {
+        level(initial);
+        isDefault = true;
+    }
+
+    /** Follows a change of the default level, unless the client has chosen its own. */
+    public void defaultChanged(Consistency now) {
+        if (isDefault) {
+            useDefault(now);
+        }
     }
 
     /** Raises the minimum indexes to those of a trusted token, which this node built from a session's history. */

@@ -3,6 +3,7 @@ package io.meridian.router.feed;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
@@ -31,6 +32,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +85,7 @@ public final class FeedSender {
         receivers.stream().filter(receiver -> from.equals(receiver.replica)).forEach(Receiver::end);
     }
 
-    /** Schedules a view for a replica's receivers, because its leader or users have changed. */
+    /** Schedules a view for a replica's receivers, because its leader has changed. */
     public void changed(GroupView from) {
         receivers.stream().filter(receiver -> from.equals(receiver.replica)).forEach(Receiver::scheduleView);
     }
@@ -103,6 +106,8 @@ public final class FeedSender {
         private Set<Integer> messagesOf = Set.of();
         private Set<Integer> changesOf = Set.of();
         private Map<Integer, KeyOwnership> sentOwnership = Map.of();
+        // For each database in the views, the action that stops watching its users.
+        private final Map<Integer, Runnable> userWatches = new HashMap<>();
         private Runnable cancelAwaited = () -> {};
         private boolean isClosed;
 
@@ -208,17 +213,51 @@ public final class FeedSender {
                         .setLevel(own.featureLevel())
                         .setStalenessMillis(own.stalenessMillis())
                         .setLeaderSilenceMillis(own.leaderSilenceMillis());
-                for (Database database : catalog.databases()) {
-                    KeyOwnership ownership = own.ownerships().get(database.id());
-                    if ((ownership == null ? database.firstLayout() : ownership.next())
-                            .main()
-                            .equals(own.group())) {
-                        addTo(view, own, database.id());
-                    }
-                }
+                Set<Integer> databases = databasesFor(own, last);
+                watchUsersOf(own, databases);
+                databases.forEach(database -> addTo(view, own, database));
                 // The receiver forgets the users of a database that a view omits.
                 sentUsers.keySet().retainAll(view.getDatabasesMap().keySet());
                 emit(own, FeedUpdate.newBuilder().setIndex(index).setView(view));
+            }
+        }
+
+        /** The databases that a view covers. The receiver finds a configured one by its changed passwords. */
+        private Set<Integer> databasesFor(Replica own, FeedRequest request) {
+            Stream<Database> wanted = request.hasActive()
+                    ? Stream.concat(
+                            catalog.preloaded().stream(),
+                            Stream.concat(request.getActive().getIdsList().stream(), withChangedPasswords(own))
+                                    .flatMap(id -> catalog.find(id).stream()))
+                    : catalog.configured().stream();
+            return wanted.filter(database -> {
+                        KeyOwnership ownership = own.ownerships().get(database.id());
+                        return (ownership == null ? database.firstLayout() : ownership.next())
+                                .main()
+                                .equals(own.group());
+                    })
+                    .map(Database::id)
+                    .collect(Collectors.toSet());
+        }
+
+        private Stream<Integer> withChangedPasswords(Replica own) {
+            return catalog.preloaded().size() == catalog.configured().size()
+                    ? Stream.empty()
+                    : own.changedUsers().keySet().stream().filter(id -> id <= Database.CONFIGURED_ID_MAX);
+        }
+
+        /** Schedules a view whenever the users of one of these databases change. */
+        private synchronized void watchUsersOf(Replica own, Set<Integer> databases) {
+            userWatches.entrySet().removeIf(watch -> {
+                boolean isEnded = isClosed || !databases.contains(watch.getKey());
+                if (isEnded) {
+                    watch.getValue().run();
+                }
+                return isEnded;
+            });
+            if (!isClosed) {
+                databases.forEach(database -> userWatches.computeIfAbsent(
+                        database, _ -> own.whenChanged(database, AclUsers.NUMBER, Bytes.EMPTY, this::scheduleView)));
             }
         }
 
@@ -250,6 +289,8 @@ public final class FeedSender {
                 cancelAwaited.run();
                 messagesOf = Set.of();
                 watchChangesOf(Set.of());
+                userWatches.values().forEach(Runnable::run);
+                userWatches.clear();
             }
             out.end();
         }

@@ -4,8 +4,6 @@ package io.meridian.router.feed;
 import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
-import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
@@ -16,6 +14,7 @@ import io.meridian.router.pubsub.NotificationFilter;
 import io.meridian.router.pubsub.PubSubRegistry;
 import io.meridian.router.route.FeedFilter;
 import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.Layouts;
 import io.meridian.router.route.Peers;
 import io.meridian.router.route.RemoteReplica;
 import io.meridian.router.route.RouteTable;
@@ -25,8 +24,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +37,7 @@ public final class RemoteReplicas {
     private final NodeContext context;
     private final RouteTable routeTable;
     private final Peers peers;
-    private final Catalog catalog;
+    private final Layouts layouts;
     private final PubSubRegistry registry;
     private final ChangeInterests interests;
     private final NotificationFilter events;
@@ -51,7 +52,7 @@ public final class RemoteReplicas {
             NodeContext context,
             RouteTable routeTable,
             Peers peers,
-            Catalog catalog,
+            Layouts layouts,
             PubSubRegistry registry,
             ChangeInterests interests,
             NotificationFilter events,
@@ -59,7 +60,7 @@ public final class RemoteReplicas {
         this.context = context;
         this.routeTable = routeTable;
         this.peers = peers;
-        this.catalog = catalog;
+        this.layouts = layouts;
         this.registry = registry;
         this.interests = interests;
         this.events = events;
@@ -119,15 +120,15 @@ public final class RemoteReplicas {
         if (!all.isEmpty()) {
             renewFilter();
         }
-        feedFilter.tick(
-                registry::hasSubscribers,
-                database -> wantsChanges(database) || all.stream().anyMatch(remote -> remote.isWatched(database)));
+        Set<Integer> watched =
+                all.stream().flatMap(remote -> remote.watched().stream()).collect(Collectors.toSet());
+        feedFilter.tick(registry::hasSubscribers, database -> wantsChanges(database) || watched.contains(database));
         all.forEach(RemoteReplica::tick);
     }
 
     private void renewFilter() {
-        for (Database database : catalog.databases()) {
-            var _ = addToFilter(database.id());
+        for (int database : layouts.active()) {
+            var _ = addToFilter(database);
         }
     }
 

@@ -28,6 +28,11 @@ public final class NotificationFilter {
         lettersByDatabase.put(database, letters);
     }
 
+    /** Restores a database's default. */
+    public void forget(int database) {
+        lettersByDatabase.remove(database);
+    }
+
     /** Whether a client has enabled notifications explicitly. Every pattern is then matched against their channels. */
     public boolean isExplicit(int database) {
         String letters = lettersByDatabase.isEmpty() ? null : lettersByDatabase.get(database);

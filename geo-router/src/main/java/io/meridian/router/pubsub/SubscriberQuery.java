@@ -13,6 +13,7 @@ import io.meridian.router.local.LongReads;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Layouts;
 import io.meridian.router.route.Peers;
+import io.meridian.router.route.RoutedLayout;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,8 +38,8 @@ public final class SubscriberQuery {
 
     /** Completes on any thread with the items of the query's array reply, or with none if the table cannot be read. */
     CompletableFuture<List<Reply>> run(int database, Args line) {
-        GroupRoute route = layouts.of(database).now().main();
-        if (context.otherNodes().isEmpty() || route.view().featureLevel() < FeatureLevels.LEVEL_2) {
+        GroupRoute route = layouts.find(database).map(RoutedLayout::main).orElse(null);
+        if (route == null || context.otherNodes().isEmpty() || route.view().featureLevel() < FeatureLevels.LEVEL_2) {
             return CompletableFuture.completedFuture(List.of());
         }
         Answer query = new Answer();

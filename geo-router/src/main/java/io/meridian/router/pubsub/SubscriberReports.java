@@ -9,6 +9,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.family.pubsub.SubscriberCommands;
 import io.meridian.engine.pubsub.Topic;
+import io.meridian.metadata.Catalog;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.pubsub.PubSubRegistry.Channel;
@@ -16,16 +17,19 @@ import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalBatch;
 import io.meridian.router.route.Layouts;
 import io.meridian.router.route.Peers;
+import io.meridian.router.route.RouteTable;
 import io.meridian.router.route.RoutedLayout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +57,8 @@ public final class SubscriberReports {
     private static final int BATCH_BYTES = 1024;
 
     private final NodeContext context;
+    private final Catalog catalog;
+    private final RouteTable routeTable;
     private final Layouts layouts;
     private final Peers peers;
     private final PubSubRegistry registry;
@@ -62,12 +68,25 @@ public final class SubscriberReports {
     // These are guarded by the monitor, which also keeps the batches in sequence order.
     private final Map<Integer, DatabaseReports> databases = new HashMap<>();
     private final Set<DatabaseReports> changed = new LinkedHashSet<>();
+    // The databases whose groups have applied this node's report that it has no subscribers left. They need no more
+    // work, unless a group loses that report.
+    private final Set<Integer> settled = new HashSet<>();
+    private Map<GroupRoute, List<Long>> histories = Map.of();
     private long sequence;
     private volatile boolean hasChanges;
 
     /** @param process unique across nodes and restarts; also the origin of the batches */
-    public SubscriberReports(NodeContext context, Layouts layouts, Peers peers, PubSubRegistry registry, long process) {
+    public SubscriberReports(
+            NodeContext context,
+            Catalog catalog,
+            RouteTable routeTable,
+            Layouts layouts,
+            Peers peers,
+            PubSubRegistry registry,
+            long process) {
         this.context = context;
+        this.catalog = catalog;
+        this.routeTable = routeTable;
         this.layouts = layouts;
         this.peers = peers;
         this.registry = registry;
@@ -100,10 +119,38 @@ public final class SubscriberReports {
 
     /** Sends all counts to the groups that may be missing some; call about once a second. */
     public synchronized void repair() {
-        for (DatabaseReports database : databases.values()) {
+        if (hasNewHistory()) {
+            settled.forEach(id -> databases.computeIfAbsent(id, DatabaseReports::new));
+            settled.clear();
+        }
+        for (DatabaseReports database : List.copyOf(databases.values())) {
             database.byGroup.values().forEach(GroupReports::retry);
             database.send();
+            if (catalog.find(database.id).isEmpty()) {
+                forget(database.id);
+            } else if (database.isSettled()) {
+                databases.remove(database.id);
+                settled.add(database.id);
+            }
         }
+    }
+
+    /** Whether a group has had a failover or a reset of its history since the last call. */
+    private boolean hasNewHistory() {
+        Map<GroupRoute, List<Long>> before = histories;
+        histories = routeTable.all().stream()
+                .collect(Collectors.toMap(
+                        route -> route,
+                        route -> List.of(route.epoch(), route.view().incarnation())));
+        return histories.entrySet().stream()
+                .anyMatch(now ->
+                        !before.getOrDefault(now.getKey(), now.getValue()).equals(now.getValue()));
+    }
+
+    /** Forgets a database that was removed. Its groups drop its subscribers with its keys. */
+    public synchronized void forget(int database) {
+        databases.remove(database);
+        settled.remove(database);
     }
 
     /** Sends another write to the subscriber table, once. The caller must check whether it was applied. */
@@ -131,8 +178,22 @@ public final class SubscriberReports {
             }
         }
 
+        boolean isSettled() {
+            return !byGroup.isEmpty()
+                    && !registry.hasSubscribers(id)
+                    && byGroup.values().stream().allMatch(GroupReports::isSettled);
+        }
+
         void send() {
-            RoutedLayout layout = layouts.of(id).now();
+            RoutedLayout layout = catalog.find(id)
+                    .map(layouts::activate)
+                    .flatMap(_ -> layouts.find(id))
+                    .orElse(null);
+            if (layout == null) {
+                channels.clear();
+                bytes = 0;
+                return;
+            }
             List<Target> targets = layout.routes().stream()
                     .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_2)
                     .map(route -> new Target(
@@ -174,6 +235,11 @@ public final class SubscriberReports {
         GroupReports(GroupRoute route, int database) {
             this.route = route;
             this.database = database;
+        }
+
+        boolean isSettled() {
+            // In this order, because a failure is recorded before its bytes are released.
+            return reported == Reported.NOTHING && inFlightBytes.used() == 0 && !hasFailed;
         }
 
         void retry() {

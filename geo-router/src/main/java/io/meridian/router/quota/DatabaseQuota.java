@@ -4,6 +4,7 @@ package io.meridian.router.quota;
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Quota;
 import io.meridian.router.budget.RateLimiter;
 import io.meridian.router.common.RouterErrors;
@@ -21,12 +22,7 @@ public final class DatabaseQuota {
     /** One second's commands may run without delay, and another second's may wait. */
     private static final RateLimiter LIMITER = new RateLimiter(SECOND_NANOS, 2 * SECOND_NANOS);
 
-    // 0 if the command rate is unlimited.
-    private final long nanosPerCommand;
-    private final long dailyMax;
-    private final int connectionsMax;
-    private final long requestBytesMax;
-    private final long replyBytesMax;
+    private volatile Limits limits;
     // The state of the {@link RateLimiter}: when the next command would arrive if all arrived evenly at the maximum
     // rate.
     private final AtomicLong theoreticalArrivalNanos;
@@ -35,25 +31,43 @@ public final class DatabaseQuota {
     private final AtomicInteger connections = new AtomicInteger();
     private final LongAdder refusals = new LongAdder();
 
-    /** @param nowNanos on the same clock as the argument of {@link #reserve} */
-    DatabaseQuota(Quota quota, long nowNanos) {
-        this.nanosPerCommand =
-                quota.commandsPerSecond().map(max -> SECOND_NANOS / max).orElse(0L);
-        this.dailyMax = quota.commandsPerDay().orElse(Long.MAX_VALUE);
-        this.connectionsMax = quota.connections().orElse(Integer.MAX_VALUE);
-        this.requestBytesMax = quota.requestBytes().orElse(Long.MAX_VALUE);
-        this.replyBytesMax = quota.replyBytes().orElse(Long.MAX_VALUE);
+    /** @param nanosPerCommand 0 if the command rate is unlimited */
+    private record Limits(
+            long nanosPerCommand, long dailyMax, int connectionsMax, long requestBytesMax, long replyBytesMax) {
+        static Limits of(Quota quota) {
+            return new Limits(
+                    quota.commandsPerSecond().map(max -> SECOND_NANOS / max).orElse(0L),
+                    quota.commandsPerDay().orElse(Long.MAX_VALUE),
+                    quota.connections().orElse(Integer.MAX_VALUE),
+                    quota.requestBytes().orElse(Long.MAX_VALUE),
+                    quota.replyBytes().orElse(Long.MAX_VALUE));
+        }
+    }
+
+    /**
+     * Creates a quota without limits.
+     *
+     * @param nowNanos on the same clock as the argument of {@link #reserve}
+     */
+    DatabaseQuota(long nowNanos) {
+        this.limits = Limits.of(Quota.NONE);
         this.theoreticalArrivalNanos = new AtomicLong(nowNanos);
+    }
+
+    /** Applies a database's limits from the next command on. A lower connection limit closes no connection. */
+    void update(Database database) {
+        limits = Limits.of(database.quota());
     }
 
     /** Whether commands must be checked, because their number or size is limited. */
     boolean isLimited() {
-        return nanosPerCommand > 0 || hasDailyLimit() || requestBytesMax < Long.MAX_VALUE;
+        Limits now = limits;
+        return now.nanosPerCommand > 0 || now.dailyMax < Long.MAX_VALUE || now.requestBytesMax < Long.MAX_VALUE;
     }
 
     /** Whether there is a daily command limit. */
     boolean hasDailyLimit() {
-        return dailyMax < Long.MAX_VALUE;
+        return limits.dailyMax < Long.MAX_VALUE;
     }
 
     /** Sets the number of commands that the database's clients have sent to all nodes today. */
@@ -63,7 +77,10 @@ public final class DatabaseQuota {
 
     /** Counts a command towards the daily limit; throws if the limit is reached. */
     void checkDailyLimit() {
-        long used = hasDailyLimit() ? usedToday.getAndUpdate(before -> before < dailyMax ? before + 1 : before) : 0;
+        long dailyMax = limits.dailyMax;
+        long used = dailyMax < Long.MAX_VALUE
+                ? usedToday.getAndUpdate(before -> before < dailyMax ? before + 1 : before)
+                : 0;
         if (used >= dailyMax) {
             refused();
             throw new CommandException(RouterErrors.dailyLimitExceeded(dailyMax, used));
@@ -76,6 +93,7 @@ public final class DatabaseQuota {
      * @return the delay in nanoseconds, at most one second; {@link #REJECTED} if it would be longer
      */
     long reserve(long nowNanos) {
+        long nanosPerCommand = limits.nanosPerCommand;
         if (nanosPerCommand == 0) {
             return 0;
         }
@@ -96,6 +114,7 @@ public final class DatabaseQuota {
 
     /** Rejects a command that exceeds the database's request size limit. */
     void checkSize(Args line) {
+        long requestBytesMax = limits.requestBytesMax;
         if (requestBytesMax < Long.MAX_VALUE && line.byteCount() > requestBytesMax) {
             throw new CommandException(Errors.requestTooLarge(requestBytesMax, line.byteCount()));
         }
@@ -103,12 +122,12 @@ public final class DatabaseQuota {
 
     /** The database's reply size limit in bytes. */
     long replyBytesMax() {
-        return replyBytesMax;
+        return limits.replyBytesMax;
     }
 
     /** Counts a new connection; returns false, without counting it, if the limit is reached. */
     boolean connect() {
-        if (connections.incrementAndGet() > connectionsMax) {
+        if (connections.incrementAndGet() > limits.connectionsMax) {
             disconnect();
             return false;
         }

@@ -14,7 +14,6 @@ import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseView;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.route.FeedWire;
@@ -23,14 +22,15 @@ import io.meridian.router.route.InternalBatch;
 import io.meridian.router.route.Layouts;
 import io.meridian.router.route.Peers;
 import io.meridian.router.route.RemoteReplica;
+import io.meridian.router.route.RoutedLayout;
+import io.meridian.router.stats.NodeTraffic;
 import io.meridian.router.stats.Traffic;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,13 +50,14 @@ public final class Metering {
     private final NodeContext context;
     private final Layouts layouts;
     private final Peers peers;
-    private final Quotas quotas;
-    private final IntFunction<Traffic.Sum> traffic;
+    private final Catalog catalog;
+    private final NodeTraffic traffic;
     private final Bytes self;
     // Distinguishes this process from the node's earlier ones. It is also the origin of the batches.
     private final long processId;
     private final Spec command;
-    private final List<Meter> meters;
+    // The active databases that have had a client.
+    private final Map<Integer, Meter> meters = new ConcurrentHashMap<>();
     private int sequence;
 
     /** @param processId unique across nodes and restarts */
@@ -66,17 +67,37 @@ public final class Metering {
             Layouts layouts,
             Peers peers,
             Quotas quotas,
-            IntFunction<Traffic.Sum> traffic,
+            NodeTraffic traffic,
             long processId) {
         this.context = context;
         this.layouts = layouts;
         this.peers = peers;
-        this.quotas = quotas;
+        this.catalog = catalog;
         this.traffic = traffic;
         this.self = Bytes.of(context.self());
         this.processId = processId;
         this.command = context.commands().require(line(Amounts.NOTHING, 0)).spec();
-        this.meters = catalog.databases().stream().map(Meter::new).toList();
+        quotas.onCreate(this::start);
+    }
+
+    private void start(DatabaseQuota quota, int database) {
+        Meter meter = meters.computeIfAbsent(database, _ -> new Meter(database, quota));
+        if (quota.hasDailyLimit()) {
+            // Do not wait for the tick: a database that has reached its limit would get a free second after each pause.
+            var _ = meter.hasUnreported();
+        }
+    }
+
+    /** Whether a database's group is not yet known to have all of its usage on this node. Takes no meter's lock. */
+    public boolean isPending(int database) {
+        Meter meter = meters.get(database);
+        return meter != null
+                && !amounts(traffic.of(database)).since(meter.reported).equals(Amounts.NOTHING);
+    }
+
+    /** Drops the meter of a database that is no longer active. */
+    public void release(int database) {
+        meters.remove(database);
     }
 
     /**
@@ -109,35 +130,35 @@ public final class Metering {
 
     /** Call about once a second. */
     public synchronized void tick() {
-        meters.forEach(Meter::tick);
+        meters.values().forEach(Meter::tick);
     }
 
     /** Reports new usage immediately, ignoring the interval. */
     public synchronized void reportAll() {
-        meters.forEach(Meter::reportNew);
+        meters.values().forEach(Meter::reportNew);
     }
 
     private final class Meter {
         private final int database;
         private final DatabaseQuota quota;
-        private final long intervalNanos;
         private long reportedNanos = context.nanos();
         // For each day that is not fully reported: the running total at the end of that day, or now for today. Earlier
         // days stay here while the group has no leader.
         private final NavigableMap<Long, Amounts> unreported = new TreeMap<>();
         // From the last read of the replica: the reported part of this node's total, and today's total of all nodes.
-        private Amounts reported = Amounts.NOTHING;
+        private volatile Amounts reported;
         private Amounts reportedToday = Amounts.NOTHING;
         private long today;
 
-        Meter(Database database) {
-            this.database = database.id();
-
-            this.quota = quotas.of(this.database);
-            this.intervalNanos = quota.hasDailyLimit() ? LIMITED_INTERVAL_NANOS : INTERVAL_NANOS;
+        Meter(int database, DatabaseQuota quota) {
+            this.database = database;
+            this.quota = quota;
+            // A database is released only once all of its usage is recorded.
+            this.reported = amounts(traffic.atRelease(database));
         }
 
         void tick() {
+            long intervalNanos = quota.hasDailyLimit() ? LIMITED_INTERVAL_NANOS : INTERVAL_NANOS;
             boolean isDue = context.nanos() - reportedNanos >= intervalNanos;
             if (isDue) {
                 reportNew();
@@ -146,7 +167,7 @@ public final class Metering {
             }
         }
 
-        void reportNew() {
+        synchronized void reportNew() {
             if (hasUnreported()) {
                 reportedNanos = context.nanos();
                 report();
@@ -154,9 +175,13 @@ public final class Metering {
         }
 
         /** Updates the totals, and returns whether any usage is unreported. */
-        private boolean hasUnreported() {
-            Amounts total = amounts(traffic.apply(database));
-            if (!readRecorded(route())) {
+        private synchronized boolean hasUnreported() {
+            Optional<GroupRoute> route = route();
+            if (route.isEmpty()) {
+                return false;
+            }
+            Amounts total = amounts(traffic.of(database));
+            if (!readRecorded(route.get())) {
                 // Other nodes still serve this node's clients, so their usage counts and the day must roll over.
                 long day = UsageByDay.dayOf(context.host().epochMicros() / 1_000);
                 reportedToday = day == today ? reportedToday : Amounts.NOTHING;
@@ -170,8 +195,9 @@ public final class Metering {
             return !unreported.isEmpty();
         }
 
-        private GroupRoute route() {
-            return layouts.of(database).now().main();
+        /** The route to the main group; empty if the database was removed. */
+        private Optional<GroupRoute> route() {
+            return catalog.find(database).flatMap(_ -> layouts.find(database)).map(RoutedLayout::main);
         }
 
         /** Reads the group's recorded usage; returns false if this node cannot. */
@@ -200,7 +226,7 @@ public final class Metering {
         private void report() {
             CommandBatch batch = new CommandBatch(processId, ++sequence);
             unreported.forEach((day, total) -> batch.write(database, 0, command, line(total, day)));
-            new Report(route()).send(peers, batch, sequence);
+            route().ifPresent(route -> new Report(route).send(peers, batch, sequence));
         }
     }
 

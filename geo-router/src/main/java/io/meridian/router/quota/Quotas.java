@@ -4,32 +4,82 @@ package io.meridian.router.quota;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Layouts;
+import io.meridian.router.route.RoutedLayout;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 
-/** The quotas and time budgets of all databases on this node. Safe for any thread. */
+/** The quotas of the active databases on this node, and the time budgets. Safe for any thread. */
 public final class Quotas {
-    private final Map<Integer, DatabaseQuota> byDatabase;
+    private final NodeContext context;
+    private final Catalog catalog;
     private final Layouts layouts;
     private final TimeBudgets timeBudgets;
+    private final Map<Integer, DatabaseQuota> byDatabase = new ConcurrentHashMap<>();
+    // The refusals of quotas that were released, so that the metric never decreases.
+    private final Map<Integer, Long> earlierRefusals = new ConcurrentHashMap<>();
+    private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
     public Quotas(NodeContext context, Catalog catalog, Layouts layouts, TimeBudgets timeBudgets) {
-        this.byDatabase = catalog.databases().stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        Database::id, database -> new DatabaseQuota(database.quota(), context.nanos())));
+        this.context = context;
+        this.catalog = catalog;
         this.layouts = layouts;
         this.timeBudgets = timeBudgets;
     }
 
-    /** Throws for a database that is not in the catalog. */
+    /** Sets the listener that is given each new quota, with its database. */
+    void onCreate(ObjIntConsumer<DatabaseQuota> listener) {
+        whenCreated = listener;
+    }
+
+    /** The quota of an active database. It has no limits if the database was removed. */
     public DatabaseQuota of(int database) {
-        return Objects.requireNonNull(byDatabase.get(database));
+        DatabaseQuota quota = byDatabase.get(database);
+        if (quota == null) {
+            quota = byDatabase.computeIfAbsent(database, id -> updated(id, new DatabaseQuota(context.nanos())));
+            whenCreated.accept(quota, database);
+        }
+        return quota;
+    }
+
+    /** Applies the catalog's current limits of a database. */
+    public void update(int database) {
+        byDatabase.computeIfPresent(database, this::updated);
+    }
+
+    private DatabaseQuota updated(int database, DatabaseQuota quota) {
+        catalog.find(database).ifPresent(quota::update);
+        return quota;
+    }
+
+    /** Drops the quota of a database that is no longer active. */
+    public synchronized void release(int database) {
+        DatabaseQuota quota = byDatabase.remove(database);
+        if (quota != null && quota.refusals() > 0) {
+            earlierRefusals.merge(database, quota.refusals(), Long::sum);
+        }
+    }
+
+    /** Forgets the counts of a database that was removed. */
+    public void forget(int database) {
+        earlierRefusals.remove(database);
+    }
+
+    /** The number of a database's connections to this node. */
+    public int connections(int database) {
+        DatabaseQuota quota = byDatabase.get(database);
+        return quota == null ? 0 : quota.connections();
+    }
+
+    /** The number of a database's commands that this node has rejected for a quota since it started. */
+    public synchronized long refusals(int database) {
+        DatabaseQuota quota = byDatabase.get(database);
+        return earlierRefusals.getOrDefault(database, 0L) + (quota == null ? 0 : quota.refusals());
     }
 
     /** Whether any database may have to wait for its time budget; cheap enough for every command. */
@@ -40,7 +90,7 @@ public final class Quotas {
     /** How long a command must wait for the time budget: the maximum over the database's local replicas. */
     long budgetWaitNanos(int database, Spec command) {
         long waitNanos = 0;
-        for (GroupRoute route : layouts.of(database).now().routes()) {
+        for (GroupRoute route : layouts.find(database).map(RoutedLayout::routes).orElse(List.of())) {
             Replica own = route.localReplica();
             if (own != null) {
                 waitNanos = Math.max(waitNanos, timeBudgets.waitNanos(own, database, command));

@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import io.meridian.engine.CommandException;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.common.NodeContext;
-import java.util.LinkedHashMap;
+import io.meridian.router.common.RouterErrors;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,18 +28,31 @@ import org.slf4j.LoggerFactory;
 /**
  * Which groups hold each database's keys. The {@linkplain Layout#supersedes newest} layout wins, whether it comes from
  * the topology, from a mover or from a local replica. Safe for any thread.
+ *
+ * <p>Only <em>active</em> databases have state here, and in the rest of the router. A database becomes active when a
+ * client or a move needs it, and is released after a minute without either.
  */
 public final class Layouts {
     private static final Logger LOG = LoggerFactory.getLogger(Layouts.class);
 
+    /** After how many idle ticks a database is released. */
+    public static final int IDLE_TICKS_MAX = 60;
+
+    private static final int RELEASED = -1;
+
     private final NodeContext context;
     private final RouteTable routeTable;
-    private final Listener listener;
-    private final Map<Integer, DatabaseLayout> databases = new LinkedHashMap<>();
+    private final Catalog catalog;
+    private volatile @Nullable Listener listener;
+    // Modified under the monitor.
+    private final Map<Integer, DatabaseLayout> active = new ConcurrentHashMap<>();
+    // The key ownership that the last tick adopted from each route. Guarded by the monitor.
+    private Map<GroupRoute, Map<Integer, KeyOwnership>> adopted = Map.of();
 
-    /** The layout state of one database. */
+    /** The layout state of one active database. */
     public static final class DatabaseLayout {
         private final Database database;
+        private final AtomicInteger idleTicks = new AtomicInteger();
         private volatile @Nullable RoutedLayout now;
         // These two are guarded by the outer monitor. The newest layout may name a group that has no route here yet.
         private Layout newest;
@@ -42,13 +63,23 @@ public final class Layouts {
             this.newest = first;
         }
 
-        /** The current layout. Every change creates a new object. */
+        /** The current layout. Every change creates a new object. Throws until all its groups have had a route. */
         public RoutedLayout now() {
             RoutedLayout known = now;
             if (known == null) {
-                throw new IllegalStateException("the topology lacks a group of database " + database.name());
+                throw new CommandException(RouterErrors.LOOKUP_PENDING);
             }
             return known;
+        }
+
+        /** Postpones the release; returns false if it is too late for that. */
+        private boolean markUsed() {
+            return idleTicks.getAndUpdate(ticks -> ticks == RELEASED ? RELEASED : 0) != RELEASED;
+        }
+
+        private boolean isHeld() {
+            RoutedLayout known = now;
+            return known != null && known.isHeld();
         }
     }
 
@@ -59,77 +90,172 @@ public final class Layouts {
          *
          * @param hasMoved whether the database started out in another group
          */
-        void mainGroupChanged(int database, GroupView main, boolean hasMoved);
+        void mainGroupChanged(Database database, GroupRoute main, boolean hasMoved);
 
         /** The main group is the same, but this node now uses another replica of it. */
-        void mainReplicaChanged(int database, GroupView main, boolean hasMoved);
+        void mainReplicaChanged(Database database, GroupView main, boolean hasMoved);
 
         /** The database's sessions must look up their routes again, and resume held commands. */
         void routesChanged(int database);
+
+        /** Whether the database must stay active, as it must while it has clients. */
+        boolean isInUse(int database);
+
+        /** The database is no longer active. It cannot become active again before this returns. */
+        void released(int database);
 
         /** See {@link Layouts#awaitDrained}; called without the monitor. */
         void awaitDrained(int database, long millis) throws InterruptedException;
     }
 
-    public Layouts(NodeContext context, RouteTable routeTable, Catalog catalog, Listener listener) {
+    public Layouts(NodeContext context, RouteTable routeTable, Catalog catalog) {
         this.context = context;
         this.routeTable = routeTable;
-        this.listener = listener;
-        for (Database database : catalog.databases()) {
-            databases.put(
-                    database.id(),
-                    new DatabaseLayout(database, context.topology().layoutOf(database)));
-        }
+        this.catalog = catalog;
     }
 
-    public DatabaseLayout of(int database) {
-        return Objects.requireNonNull(databases.get(database));
+    /** Sets the listener, before any database becomes active. */
+    public synchronized void listen(Listener only) {
+        listener = only;
     }
 
-    /** The layout that this node currently uses; throws for a database that is not in the catalog. */
+    private Listener listener() {
+        return Objects.requireNonNull(listener);
+    }
+
+    /** Makes a database active, or keeps it so for another minute. It need not be in the catalog any more. */
+    public DatabaseLayout activate(Database database) {
+        DatabaseLayout state = active.get(database.id());
+        return state != null && state.markUsed() && state.now != null ? state : add(database);
+    }
+
+    private synchronized DatabaseLayout add(Database database) {
+        DatabaseLayout state =
+                active.computeIfAbsent(database.id(), _ -> new DatabaseLayout(database, derive(database)));
+        adopt(state, state.newest);
+        return state;
+    }
+
+    /** The ids of the active databases, as a live view. */
+    public Set<Integer> active() {
+        return Collections.unmodifiableSet(active.keySet());
+    }
+
+    /** The routes of an active database; empty if it is not active, or if its groups have had no routes yet. */
+    public Optional<RoutedLayout> find(int database) {
+        return Optional.ofNullable(active.get(database)).map(state -> state.now);
+    }
+
+    /** The layout that this node uses or would use; throws for a database that is not in the catalog. */
     public Layout now(int database) {
-        return of(database).now().layout();
+        return find(database)
+                .map(RoutedLayout::layout)
+                .or(() -> catalog.find(database).map(this::derive))
+                .orElseThrow(() -> new CommandException(RouterErrors.NO_DATABASE));
     }
 
-    /** Like {@link #now}, but waits for a switch in progress, which may be based on an earlier topology. */
-    public synchronized Layout afterSwitch(int database) {
-        return now(database);
+    /** The layout that this node uses or would use for a database, which need not be in the catalog. */
+    public Layout now(Database database) {
+        return find(database.id()).map(RoutedLayout::layout).orElseGet(() -> derive(database));
     }
 
-    /** Adopts the layouts of a topology. */
+    /** The newest layout in the topology and the replicas, preferring one whose groups all have routes. */
+    private Layout derive(Database database) {
+        Layout newest = context.topology().layoutOf(database);
+        for (GroupRoute route : routeTable.all()) {
+            KeyOwnership ownership = route.view().ownerships().get(database.id());
+            if (ownership != null
+                    && ownership.layout().supersedes(newest)
+                    && isInCurrentEpoch(route)
+                    && routesOf(ownership.layout()).isPresent()) {
+                newest = ownership.layout();
+            }
+        }
+        return newest;
+    }
+
+    /** Whether a route's view cannot show a move that a failover has lost. */
+    private boolean isInCurrentEpoch(GroupRoute route) {
+        // Compare with the topology, because the route learns of a new epoch slightly later.
+        return !(route.view() instanceof Replica own)
+                || own.epoch() == GroupRoute.epochOf(route.id(), context.topology());
+    }
+
+    /** The layouts of the active databases, after any switch in progress, which may be based on an earlier topology. */
+    public synchronized Map<Integer, Layout> afterSwitch() {
+        Map<Integer, Layout> all = new HashMap<>();
+        active.forEach(
+                (id, state) -> all.put(id, find(id).map(RoutedLayout::layout).orElse(state.newest)));
+        return all;
+    }
+
+    /** Adopts the layouts of a topology, and the routes that it has added or replaced. */
     public synchronized void adopt(Topology topology) {
-        databases.values().forEach(state -> adopt(state, topology.layoutOf(state.database)));
+        adopted = Map.of();
+        active.values().forEach(state -> adopt(state, topology.layoutOf(state.database)));
     }
 
     /** Discards what movers reported for a database, because a failover of one of its groups may have lost it. */
-    public synchronized void forget(int database, Topology topology) {
-        DatabaseLayout state = of(database);
-        state.newest = topology.layoutOf(state.database);
-        adopt(state, state.newest);
-        tick();
+    public synchronized void forget(int database) {
+        DatabaseLayout state = active.get(database);
+        if (state != null) {
+            adopted = Map.of();
+            state.newest = derive(state.database);
+            adopt(state, state.newest);
+        }
     }
 
-    /** Adopts the layouts in the local replicas, and ends holds that have timed out; call about once a second. */
+    /**
+     * Adopts the layouts in the local replicas, ends holds that have timed out, and releases idle databases; call about
+     * once a second.
+     */
     public synchronized void tick() {
+        adoptOwnerships();
+        for (DatabaseLayout state : active.values()) {
+            if (state.isHeld() && context.nanos() - state.holdDeadlineNanos >= 0) {
+                LOG.warn("database {}: timed out waiting for the switch to another group", state.database.name());
+                endHold(state);
+            }
+            if (state.idleTicks.incrementAndGet() > IDLE_TICKS_MAX) {
+                releaseIfUnused(state);
+            }
+        }
+    }
+
+    // A view returns the same map until the ownership changes.
+    @SuppressWarnings("ReferenceEquality")
+    private void adoptOwnerships() {
+        Map<GroupRoute, Map<Integer, KeyOwnership>> seen = new HashMap<>();
         for (GroupRoute route : routeTable.all()) {
-            GroupView view = route.view();
-            // Compare with the topology, because the route learns of a new epoch slightly later.
-            if (view instanceof Replica own && own.epoch() != GroupRoute.epochOf(route.id(), context.topology())) {
-                // The replica may show a move that the failover has lost.
+            if (!isInCurrentEpoch(route)) {
                 continue;
             }
-            view.ownerships().forEach((database, ownership) -> {
-                DatabaseLayout state = databases.get(database);
-                if (state != null) {
-                    adopt(state, ownership.layout());
-                }
-            });
-        }
-        for (DatabaseLayout state : databases.values()) {
-            if (state.now().isHeld() && context.nanos() - state.holdDeadlineNanos >= 0) {
-                LOG.warn("database {}: timed out waiting for the switch to another group", state.database.name());
-                release(state);
+            Map<Integer, KeyOwnership> ownerships = route.view().ownerships();
+            seen.put(route, ownerships);
+            if (ownerships != adopted.get(route)) {
+                ownerships.forEach((database, ownership) -> {
+                    DatabaseLayout state = active.get(database);
+                    if (state != null) {
+                        adopt(state, ownership.layout());
+                    }
+                });
             }
+        }
+        adopted = seen;
+    }
+
+    private void releaseIfUnused(DatabaseLayout state) {
+        int id = state.database.id();
+        int ticks = state.idleTicks.get();
+        // A layout that only a mover has reported would be lost.
+        boolean isNeeded = listener().isInUse(id)
+                || (catalog.find(id).isPresent()
+                        && (state.isHeld() || state.newest.supersedes(derive(state.database))));
+        if (isNeeded) {
+            state.idleTicks.set(0);
+        } else if (ticks > IDLE_TICKS_MAX && state.idleTicks.compareAndSet(ticks, RELEASED)) {
+            active.remove(id);
+            listener().released(id);
         }
     }
 
@@ -140,9 +266,9 @@ public final class Layouts {
      *     them
      */
     public synchronized void switchTo(int database, Layout layout, long holdMillis) {
-        DatabaseLayout state = databases.get(database);
+        DatabaseLayout state = catalog.find(database).map(this::activate).orElse(null);
         if (state == null) {
-            // The database is not in this node's configuration, so it has no clients here.
+            // The database is not in this node's catalog, so it has no clients here.
             return;
         }
         Topology topology = context.topology();
@@ -158,43 +284,53 @@ public final class Layouts {
             return;
         }
         adopt(state, layout);
-        if (state.now().layout().generation() != layout.generation()) {
+        if (state.now == null || state.now().layout().generation() != layout.generation()) {
             return;
         }
         if (holdMillis > 0) {
             state.holdDeadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(holdMillis);
             state.now = state.now().held(true);
-        } else if (state.now().isHeld()) {
-            release(state);
+        } else if (state.isHeld()) {
+            endHold(state);
         }
     }
 
     /** Switches a group's databases to the replica that its route now has. */
     public synchronized void replicaChanged(GroupRoute route) {
-        for (DatabaseLayout state : databases.values()) {
+        for (DatabaseLayout state : active.values()) {
             RoutedLayout before = state.now;
             if (before == null || !before.routes().contains(route)) {
                 continue;
             }
             if (before.main() == route) {
-                listener.mainReplicaChanged(
-                        state.database.id(), route.view(), before.layout().generation() > 0);
+                listener()
+                        .mainReplicaChanged(
+                                state.database, route.view(), before.layout().generation() > 0);
             }
             // Create a new object, which checks again whether the replica knows of the move.
             state.now = before.held(before.isHeld());
-            listener.routesChanged(state.database.id());
+            listener().routesChanged(state.database.id());
         }
     }
 
     /** Waits until no command of a database is in flight to a group, or until the timeout. */
     public void awaitDrained(int database, long millis) throws InterruptedException {
-        listener.awaitDrained(database, millis);
+        listener().awaitDrained(database, millis);
     }
 
-    private void release(DatabaseLayout state) {
+    private void endHold(DatabaseLayout state) {
         state.now = state.now().held(false);
         // While the group rejected the keys, it did not report their expiry to anyone.
-        listener.routesChanged(state.database.id());
+        listener().routesChanged(state.database.id());
+    }
+
+    /** The route to each group of a layout; empty if one is missing. */
+    private Optional<List<GroupRoute>> routesOf(Layout layout) {
+        List<String> groups = layout.groups();
+        List<GroupRoute> routes = groups.stream()
+                .flatMap(group -> routeTable.find(group).stream())
+                .toList();
+        return routes.size() == groups.size() ? Optional.of(routes) : Optional.empty();
     }
 
     private void adopt(DatabaseLayout state, Layout reported) {
@@ -208,23 +344,20 @@ public final class Layouts {
                 && routeTable.all().containsAll(before.routes())) {
             return;
         }
-        List<String> groups = state.newest.groups();
-        List<GroupRoute> routes = groups.stream()
-                .flatMap(group -> routeTable.find(group).stream())
-                .toList();
-        if (routes.size() < groups.size()) {
+        List<GroupRoute> routes = routesOf(state.newest).orElse(null);
+        if (routes == null) {
             return;
         }
         RoutedLayout next = new RoutedLayout(state.database.id(), state.newest, routes, false);
         // Switch the users first, so that resumed clients are checked against those of the new group.
         if (before == null || before.main() != next.main()) {
-            listener.mainGroupChanged(
-                    state.database.id(), next.main().view(), next.layout().generation() > 0);
+            listener()
+                    .mainGroupChanged(state.database, next.main(), next.layout().generation() > 0);
         }
         state.now = next;
         if (before != null) {
-            LOG.info("database {} is now in {}", state.database.name(), String.join(", ", groups));
-            listener.routesChanged(state.database.id());
+            LOG.info("database {} is now in {}", state.database.name(), String.join(", ", state.newest.groups()));
+            listener().routesChanged(state.database.id());
         }
     }
 }

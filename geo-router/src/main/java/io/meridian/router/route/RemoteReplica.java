@@ -2,6 +2,7 @@
 package io.meridian.router.route;
 
 import com.google.protobuf.ByteString;
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -13,6 +14,8 @@ import io.meridian.engine.notify.Effects.Change;
 import io.meridian.engine.notify.Effects.Effect;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.metadata.Database;
+import io.meridian.proto.DatabaseIds;
 import io.meridian.proto.DatabaseView;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
@@ -24,10 +27,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The view of a group on a node without a replica, fed by an upstream node that has one (ADR 0063).
@@ -54,6 +60,11 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
     // The databases at the highest index that this node has seen. A lagging upstream must not restore a deleted user.
     private volatile Map<Integer, DatabaseView> databases = Map.of();
     private volatile long databasesIndex;
+    private volatile Map<Integer, AclUsers> changedUsers = Map.of();
+    // Whether a request for newly active databases is unanswered, and whether more have become active since. Each view
+    // covers all active databases, so a burst of logins shares requests.
+    private final AtomicBoolean awaitsDatabases = new AtomicBoolean();
+    private final AtomicBoolean hasNewDatabases = new AtomicBoolean();
     private volatile boolean hasHadUpstream;
 
     // The highest index of any write that was acknowledged to a client of this node.
@@ -133,6 +144,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
         FeedRequest request = feedFilter
                 .request()
                 .mergeFrom(requestTemplate.get())
+                .setActive(DatabaseIds.newBuilder().addAllIds(watched(name -> name.number() == AclUsers.NUMBER)))
                 .setAskedNanos(nanoClock.getAsLong())
                 .setAwaitedIndex(awaited == Long.MAX_VALUE ? 0 : awaited)
                 .build();
@@ -184,7 +196,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
                 missed.run();
             }
             // Update the users first, because a client that waits for the index is checked against them.
-            List<Integer> changedUsers = updateDatabases(feed.getView().getDatabasesMap(), feed.getIndex());
+            List<Integer> withNewUsers = updateDatabases(feed.getView().getDatabasesMap(), feed.getIndex());
             status = new UpstreamStatus(
                     node,
                     feed.getView(),
@@ -192,7 +204,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
                     feed.getIndex(),
                     feed.getIncarnation(),
                     residences);
-            changedUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
+            withNewUsers.forEach(database -> wake(new Name(database, AclUsers.NUMBER, Bytes.EMPTY)));
             onView(before);
             return;
         }
@@ -223,10 +235,38 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
         Map<Integer, DatabaseView> before = databases;
         databases = all;
         databasesIndex = index;
-        return all.keySet().stream()
+        List<Integer> changed = all.keySet().stream()
                 .filter(database -> !before.containsKey(database)
                         || !usersIn(before, database).equals(usersIn(all, database)))
                 .toList();
+        updateChangedUsers(changed, all);
+        return changed;
+    }
+
+    private void updateChangedUsers(List<Integer> changed, Map<Integer, DatabaseView> all) {
+        List<Integer> configured = changed.stream()
+                .filter(database -> database <= Database.CONFIGURED_ID_MAX)
+                .toList();
+        if (!configured.isEmpty()) {
+            Map<Integer, AclUsers> next = new HashMap<>(changedUsers);
+            next.keySet().retainAll(all.keySet());
+            configured.forEach(database ->
+                    next.put(database, AclUsers.readFrom(new ByteReader(FeedWire.bytes(usersIn(all, database))))));
+            changedUsers = Map.copyOf(next);
+        }
+    }
+
+    /** Covers only configured databases. */
+    @Override
+    public Map<Integer, AclUsers> changedUsers() {
+        return changedUsers;
+    }
+
+    private void requestNewDatabases() {
+        if (hasNewDatabases.get() && awaitsDatabases.compareAndSet(false, true)) {
+            hasNewDatabases.set(false);
+            link.sendRequest();
+        }
     }
 
     private static ByteString usersIn(Map<Integer, DatabaseView> views, int database) {
@@ -246,6 +286,8 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
         }
         filterWaiters.forEach(this::notifyIfConfirmed);
         notifyWaiters();
+        awaitsDatabases.set(false);
+        requestNewDatabases();
         // The upstream sends an extra view only for the one index in the last request.
         if (waiters.size() > 0 && requestedIndex <= now.index()) {
             link.sendRequest();
@@ -326,10 +368,13 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
         return Optional.ofNullable(databases.get(database));
     }
 
-    /** Whether a local client waits for a change of any key in a database. */
-    public boolean isWatched(int database) {
-        return watchers.keySet().stream()
-                .anyMatch(name -> name.database() == database && name.number() != AclUsers.NUMBER);
+    /** The databases in which a local client waits for a change of a key. */
+    public Set<Integer> watched() {
+        return watched(name -> name.number() != AclUsers.NUMBER);
+    }
+
+    private Set<Integer> watched(Predicate<Name> isIncluded) {
+        return watchers.keySet().stream().filter(isIncluded).map(Name::database).collect(Collectors.toSet());
     }
 
     /** Records a write that was acknowledged to a local client, whose next connection may read through this node. */
@@ -462,6 +507,9 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
                 // The key may change before the upstream has the new filter.
                 whenConfirmed(version, () -> wake(name));
             }
+        } else if (isLive() && !databases.containsKey(database)) {
+            hasNewDatabases.set(true);
+            requestNewDatabases();
         }
         return () -> watchers.computeIfPresent(name, (_, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
     }

@@ -77,6 +77,9 @@ public final class Routing {
 
     /** Notified when the session starts to use another group or layout. */
     public interface Listener {
+        /** The session is about to use another database, or {@link ClientState#NO_DATABASE}. */
+        void entered(int database);
+
         /** The session's next commands go to another group. */
         void groupChanged();
 
@@ -95,7 +98,8 @@ public final class Routing {
 
     /** Switches to another database, or to none. */
     public void enter(Optional<Access> access) {
-        database = access.map(opened -> layouts.of(opened.databaseId())).orElse(null);
+        listener.entered(access.map(Access::databaseId).orElse(ClientState.NO_DATABASE));
+        database = access.map(opened -> layouts.activate(opened.definition())).orElse(null);
         layout = null;
         plain = null;
         current = database == null ? null : database.now().main();

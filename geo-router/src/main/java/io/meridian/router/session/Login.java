@@ -32,11 +32,15 @@ import io.meridian.router.tracking.TrackedKeys;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One session's authentication state: its user, permissions and database. Confined to the event loop. */
 public final class Login implements Session.Authentication, Multi.Guard {
+    /** How long a login is held while this node looks up its database. */
+    public static final long LOOKUP_MILLIS_MAX = 4_000;
+
     private static final String TOP_LEVEL = "toplevel";
     private static final String IN_TRANSACTION = "multi";
     private static final String IN_SCRIPT = "lua";
@@ -57,8 +61,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private final TrackedKeys tracking;
     private @Nullable Access access;
 
-    // The version of the users when this session's user was looked up.
-    private long version;
+    // The deadline for a login that waits for its database; null while none waits.
+    private @Nullable Long lookupDeadlineNanos;
     // The deadline for commands that wait until the users are known; null while none waits.
     private @Nullable Long usersDeadlineNanos;
     // Whether the user was deleted or lost the right to its subscriptions. No command runs any more, and the connection
@@ -102,42 +106,51 @@ public final class Login implements Session.Authentication, Multi.Guard {
     public void admit(Optional<Access> opened) {
         Access before = access;
         Access now = opened.orElse(null);
-        if (now == null || before == null || !before.database().equals(now.database())) {
+        if (now == null || before == null || before.databaseId() != now.databaseId()) {
             consistency.reset();
             routing.enter(opened);
             subscriptions.removeAll();
             clientState.selected(0);
         }
-        if (before != null && (now == null || !before.database().equals(now.database()))) {
+        if (before != null && (now == null || before.databaseId() != now.databaseId())) {
             // MONITOR was granted in the previous database, so it ends here.
             recorder.stopMonitoring();
             var _ = transactions.get().unwatch();
         }
         access = now;
-        version = now == null ? credentials.version() : now.version();
 
         quota.enter(now == null ? Traffic.UNAUTHENTICATED : now.databaseId());
         clientState.authenticated(opened);
         if (now != null) {
-            consistency.level(now.levelFor(frontend));
+            consistency.useDefault(now.levelFor(frontend));
         }
         tracking.authenticated(line -> check(context.commands().require(line), line));
     }
 
-    private boolean isProvisional() {
+    /** Whether the session's user was found before this node had loaded the users. */
+    public boolean isProvisional() {
         return access != null && access.isProvisional();
     }
 
-    /** Reloads the permissions after the users may have changed, and disconnects the client if its user was deleted. */
+    private boolean isOutdated() {
+        return access != null && !access.isCurrent();
+    }
+
+    /**
+     * Reloads the permissions and defaults after the database or its users may have changed, and disconnects a client
+     * that has lost its access.
+     */
     public void renew() {
-        version = credentials.version();
         Access before = access;
         if (before == null || isRevoked) {
             return;
         }
         Optional<Access> now = credentials.renewed(before);
         // Keep the old access until the connection closes, because the subscriptions belong to its database.
-        now.ifPresent(renewed -> access = renewed);
+        now.ifPresent(renewed -> {
+            access = renewed;
+            consistency.defaultChanged(renewed.levelFor(frontend));
+        });
         if (!isProvisional()) {
             usersDeadlineNanos = null;
         }
@@ -155,7 +168,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
      */
     public void startsStream(Args command) {
         streamCommand = command;
-        if (version != credentials.version()) {
+        if (isOutdated()) {
             renew();
         }
     }
@@ -163,7 +176,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
     /** Reads the database's users again, and then renews this session's permissions. */
     void reloadUsers(int database) {
         // A replica publishes an entry's index shortly before it reports whose users the entry changed.
-        credentials.invalidate(database);
+        credentials.users().invalidate(database);
         renew();
     }
 
@@ -217,6 +230,18 @@ public final class Login implements Session.Authentication, Multi.Guard {
         return context.nanos() - usersDeadlineNanos < 0;
     }
 
+    /** Whether a login that failed with {@link RouterErrors#LOOKUP_PENDING} should be tried again shortly. */
+    public boolean mayWaitForLookup() {
+        if (lookupDeadlineNanos == null) {
+            lookupDeadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(LOOKUP_MILLIS_MAX);
+        }
+        if (context.nanos() - lookupDeadlineNanos < 0) {
+            return true;
+        }
+        lookupDeadlineNanos = null;
+        return false;
+    }
+
     private static boolean runsWithoutUsers(Spec command) {
         return command.has(Flag.NO_AUTH) || command.has(Flag.DIAGNOSTIC) || command.has(Flag.FRAMES_TRANSACTION);
     }
@@ -227,7 +252,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
             throw CommandTable.unknownSubcommand(args);
         }
         // Check this first: a change of the users applies to every later command.
-        if (version != credentials.version() || isProvisional()) {
+        if (isOutdated() || isProvisional()) {
             renew();
         }
         Access now = isRevoked ? null : access;
@@ -327,6 +352,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
     @Override
     public Reply authenticate(Bytes user, Bytes secret) {
         Optional<Access> opened = credentials.open(user, secret);
+        lookupDeadlineNanos = null;
         if (opened.isEmpty()) {
             recorder.audit().deniedLogin(credentials.knownUser(user), "AUTH");
             access().ifPresent(now ->

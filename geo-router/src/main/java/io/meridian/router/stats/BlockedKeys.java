@@ -28,12 +28,18 @@ public final class BlockedKeys {
         int timeouts = blocking.timeoutMillis() > 0 ? 1 : 0;
         keys.forEach(all::add);
         needed.forEach(untilDeleted::add);
-        withTimeout.merge(database, timeouts, Integer::sum);
+        countTimeouts(database, timeouts);
         return () -> {
             keys.forEach(all::remove);
             needed.forEach(untilDeleted::remove);
-            withTimeout.merge(database, -timeouts, Integer::sum);
+            countTimeouts(database, -timeouts);
         };
+    }
+
+    private void countTimeouts(int database, int delta) {
+        if (delta != 0) {
+            withTimeout.merge(database, delta, (count, _) -> count + delta == 0 ? null : count + delta);
+        }
     }
 
     public long keys(int database) {

@@ -94,6 +94,12 @@ public final class Counters {
         return hotKeys;
     }
 
+    /** Forgets what was recorded about a database that was removed. */
+    public void forget(int database) {
+        slowLog.forgetCommands(database);
+        hotKeys.forget(database);
+    }
+
     /** Whether every command must be timed, rather than a sample. */
     public boolean timesAll() {
         return slowLog.timesAll() || hotKeys.isAny();

@@ -4,14 +4,13 @@ package io.meridian.router.stats;
 import io.meridian.engine.notify.Effects.Name;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /** A multiset of keys that tracks its size per database. Safe for any thread. */
 public final class KeyCounts {
     private final ConcurrentMap<Name, Integer> counts = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, Sizes> sizes = new ConcurrentHashMap<>();
 
-    private record Sizes(LongAdder distinct, LongAdder total) {}
+    private record Sizes(long distinct, long total) {}
 
     /** Adds one occurrence of a key, whose array must not be modified afterwards. */
     public void add(Name key) {
@@ -26,9 +25,10 @@ public final class KeyCounts {
     }
 
     private void resize(int database, int distinct, int total) {
-        Sizes counted = sizes.computeIfAbsent(database, _ -> new Sizes(new LongAdder(), new LongAdder()));
-        counted.distinct.add(distinct);
-        counted.total.add(total);
+        sizes.merge(database, new Sizes(distinct, total), (before, change) -> {
+            Sizes sum = new Sizes(before.distinct + change.distinct, before.total + change.total);
+            return sum.distinct == 0 && sum.total == 0 ? null : sum;
+        });
     }
 
     public boolean contains(Name key) {
@@ -38,12 +38,12 @@ public final class KeyCounts {
     /** The number of distinct keys of a database. */
     public long distinct(int database) {
         Sizes counted = sizes.get(database);
-        return counted == null ? 0 : Math.max(0, counted.distinct.sum());
+        return counted == null ? 0 : Math.max(0, counted.distinct);
     }
 
     /** The number of a database's keys, counting each occurrence. */
     public long total(int database) {
         Sizes counted = sizes.get(database);
-        return counted == null ? 0 : Math.max(0, counted.total.sum());
+        return counted == null ? 0 : Math.max(0, counted.total);
     }
 }

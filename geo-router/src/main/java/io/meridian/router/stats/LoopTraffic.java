@@ -17,7 +17,18 @@ public final class LoopTraffic {
         return byDatabase.computeIfAbsent(database, _ -> new Traffic());
     }
 
-    public Traffic.Sum total() {
+    Traffic.Sum sum(int database) {
+        Traffic traffic = byDatabase.get(database);
+        return traffic == null ? Traffic.Sum.NOTHING : traffic.sum();
+    }
+
+    /** Removes the counters of a database without clients, and returns their values. */
+    Traffic.Sum remove(int database) {
+        Traffic traffic = byDatabase.remove(database);
+        return traffic == null ? Traffic.Sum.NOTHING : traffic.sum();
+    }
+
+    Traffic.Sum total() {
         return byDatabase.values().stream().map(Traffic::sum).reduce(Traffic.Sum.NOTHING, Traffic.Sum::plus);
     }
 }

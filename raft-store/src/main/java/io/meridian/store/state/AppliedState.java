@@ -235,6 +235,11 @@ public final class AppliedState {
         return users.getOrDefault(database, AclUsers.NONE);
     }
 
+    /** The modified ACL users of all databases that have any, by id. */
+    public Map<Integer, AclUsers> users() {
+        return users;
+    }
+
     public GroupLock lock() {
         return lock;
     }

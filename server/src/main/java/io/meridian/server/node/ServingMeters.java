@@ -249,12 +249,12 @@ final class ServingMeters {
                 "meridian.database.connections",
                 "Clients of a database connected to this node.",
                 labels,
-                () -> router.quota(id).connections());
+                () -> router.quotas().connections(id));
         meters.count(
                 "meridian.database.refused.commands",
                 "Commands refused because a database exceeded its quota.",
                 labels,
-                router.quota(id)::refusals);
+                () -> router.quotas().refusals(id));
         meters.count(
                 "meridian.database.received.bytes",
                 "Bytes that a database's clients have sent to this node.",

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router;
+
+import static io.meridian.router.testing.CreatedDatabases.nameOf;
+import static io.meridian.router.testing.CreatedDatabases.readOnlyToken;
+import static io.meridian.router.testing.CreatedDatabases.token;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.metadata.Catalog;
+import io.meridian.router.common.Access;
+import io.meridian.router.common.Frontend;
+import io.meridian.router.common.RouterErrors;
+import io.meridian.router.route.Layouts;
+import io.meridian.router.testing.CreatedDatabases;
+import io.meridian.router.testing.EngineReplica;
+import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.SilentConnection;
+import io.meridian.router.testing.SingleNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A router whose catalog gains, changes and loses databases while clients are connected. */
+final class LiveCatalogTest {
+    private static final int SHOP = CreatedDatabases.FIRST_ID;
+    private static final int BLOG = SHOP + 1;
+    private static final String STRONG = "a-password-of-more-than-thirty-two-characters";
+
+    private final ManualTime time = new ManualTime();
+    private final EngineReplica replica = new EngineReplica("us/0", "here", time.loop());
+    private final Router router = Routers.alone(replica, time, 600);
+    private final Catalog catalog = router.catalog();
+
+    LiveCatalogTest() {
+        catalog.put(CreatedDatabases.of(SHOP));
+        catalog.put(CreatedDatabases.of(BLOG));
+    }
+
+    private final class Client extends SilentConnection {
+        final List<Reply> replies = new ArrayList<>();
+        final RouterSession session = router.loopContext(time.loop()).open(Frontend.RESP, this);
+        boolean isClosed;
+
+        /** Returns whether the command was accepted. */
+        boolean offer(String line) {
+            boolean isAccepted = session.execute(Args.of(line.split(" ")), replies::add);
+            time.settle();
+            return isAccepted;
+        }
+
+        Reply call(String line) {
+            replies.clear();
+            assertThat(offer(line)).as(line).isTrue();
+            return replies.getFirst();
+        }
+
+        @Override
+        public void kill() {
+            isClosed = true;
+        }
+    }
+
+    private Client client(String login) {
+        Client client = new Client();
+        assertThat(client.call("AUTH " + login)).as(login).isEqualTo(Reply.OK);
+        return client;
+    }
+
+    private Optional<Access> open(String token) {
+        return router.credentials().open(Bytes.of(token));
+    }
+
+    private void passSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            time.pass(1_000);
+            router.tick();
+            time.settle();
+        }
+    }
+
+    @Test
+    void createdDatabaseHasItsOwnKeys() {
+        assertThat(client(token(SHOP, 0)).call("SET k shop")).isEqualTo(Reply.OK);
+
+        assertThat(client("default " + token(SHOP, 0)).call("GET k")).isEqualTo(Reply.Bulk.of("shop"));
+        assertThat(client(token(BLOG, 0)).call("GET k")).isEqualTo(Reply.NIL);
+        assertThat(new Client().call("GET k")).isEqualTo(Reply.NIL);
+    }
+
+    @Test
+    void readOnlyTokenWorksUnderTheDefaultNameAndListsNoKeys() {
+        for (String name : List.of("", "default ", "default_ro ", "default+linearizable ")) {
+            Client reader = client(name + readOnlyToken(SHOP));
+            assertThat(reader.call("GET k")).isEqualTo(Reply.NIL);
+            for (String line : List.of("SET k v", "SCAN 0", "KEYS *", "RANDOMKEY")) {
+                assertThat(reader.call(line).toString()).as(line).contains("NOPERM");
+            }
+        }
+        assertThat(new Client().call("AUTH default_ro " + token(SHOP, 0))).isEqualTo(RouterErrors.WRONG_PASS);
+    }
+
+    @Test
+    void passwordAloneNeverSelectsACreatedDatabase() {
+        Client shop = client(token(SHOP, 0));
+        shop.call("ACL SETUSER bob on +@all ~* >" + STRONG);
+        shop.call("ACL SETUSER default >" + STRONG + " >" + token(BLOG, 0) + " >" + SingleNode.OTHER_TOKEN);
+
+        assertThat(new Client().call("AUTH bob " + STRONG)).isEqualTo(RouterErrors.WRONG_PASS);
+        assertThat(open(STRONG)).isEmpty();
+        assertThat(client(token(BLOG, 0)).session.databaseId()).isEqualTo(BLOG);
+        assertThat(client(SingleNode.OTHER_TOKEN).session.databaseId()).isEqualTo(1);
+        assertThat(client(nameOf(SHOP) + "/bob " + STRONG).session.databaseId()).isEqualTo(SHOP);
+
+        String made =
+                ((Reply.Bulk) shop.call("ACL RESTTOKEN bob " + STRONG)).bytes().toString();
+        assertThat(open(made).map(Access::databaseId)).contains(SHOP);
+        assertThat(client(made).session.databaseId()).isEqualTo(SHOP);
+    }
+
+    @Test
+    void tokenOfARemovedDatabaseOpensNoOther() {
+        new Client().call("ACL SETUSER default >" + token(BLOG, 0));
+        catalog.remove(BLOG);
+
+        assertThat(open(token(BLOG, 0))).isEmpty();
+        assertThat(new Client().call("AUTH default " + token(BLOG, 0))).isEqualTo(RouterErrors.WRONG_PASS);
+    }
+
+    @Test
+    void changeOfOneDatabaseLeavesOtherAccessesCurrent() {
+        Access shop = open(token(SHOP, 0)).orElseThrow();
+        Access blog = open(token(BLOG, 0)).orElseThrow();
+
+        client(token(SHOP, 0)).call("ACL SETUSER bob on");
+        catalog.put(CreatedDatabases.of(BLOG + 1));
+
+        assertThat(shop.isCurrent()).isFalse();
+        assertThat(blog.isCurrent()).isTrue();
+    }
+
+    @Test
+    void limitsAndDefaultLevelApplyToOpenConnections() {
+        Client follows = client(token(SHOP, 0));
+        Client chose = client(token(SHOP, 0));
+        chose.call("MERIDIAN CONSISTENCY session");
+
+        catalog.put(CreatedDatabases.of(
+                SHOP,
+                record ->
+                        record.setRespConsistency("eventual").getLimitsBuilder().setRequestBytes(30)));
+
+        assertThat(follows.call("MERIDIAN CONSISTENCY")).isEqualTo(Reply.Bulk.of("eventual"));
+        assertThat(chose.call("MERIDIAN CONSISTENCY")).isEqualTo(Reply.Bulk.of("session"));
+        assertThat(follows.call("SET k " + "v".repeat(40))).isInstanceOf(Reply.Failure.class);
+        catalog.put(CreatedDatabases.of(SHOP));
+        assertThat(follows.call("SET k " + "v".repeat(40))).isEqualTo(Reply.OK);
+    }
+
+    @Test
+    void rotationDisconnectsTheClientsOfThatUserOnly() {
+        Client blocked = client(token(SHOP, 0));
+        blocked.call("ACL SETUSER default >planted");
+        blocked.offer("BLPOP list 0");
+        Client subscriber = client(nameOf(SHOP) + "/default planted");
+        subscriber.offer("SUBSCRIBE news");
+        Client reader = client(readOnlyToken(SHOP));
+        Client neighbour = client(token(BLOG, 0));
+        Access cached = open(token(SHOP, 0)).orElseThrow();
+
+        catalog.put(CreatedDatabases.rotated(SHOP));
+        time.settle();
+
+        assertThat(List.of(blocked, subscriber)).allMatch(client -> client.isClosed);
+        assertThat(List.of(reader, neighbour)).noneMatch(client -> client.isClosed);
+        assertThat(cached.isCurrent()).isFalse();
+        assertThat(router.credentials().reopened(cached)).isEmpty();
+        assertThat(open(token(SHOP, 0))).isEmpty();
+    }
+
+    @Test
+    void removalDisconnectsAllClientsAndLeavesNothingBehind() {
+        int watchesBefore = replica.watching();
+        List<Client> clients = new ArrayList<>();
+        for (String line :
+                List.of("BLPOP list 0", "SUBSCRIBE news", "CLIENT TRACKING ON BCAST", "MONITOR", "SET k v")) {
+            clients.add(client(token(SHOP, 0)));
+            clients.getLast().offer(line);
+        }
+        Access cached = open(token(SHOP, 0)).orElseThrow();
+        int watchesOfClients = replica.watching() - watchesBefore;
+
+        catalog.remove(SHOP);
+        assertThat(clients).allMatch(client -> client.isClosed);
+        clients.forEach(client -> client.session.close());
+        passSeconds(Layouts.IDLE_TICKS_MAX + 2);
+
+        assertThat(router.layouts().active()).containsExactlyInAnyOrder(0, 1);
+        assertThat(watchesOfClients).isPositive();
+        assertThat(replica.watching()).isEqualTo(watchesBefore);
+        assertThat(router.traffic(SHOP).writeCommands()).isZero();
+
+        // An HTTP request whose token was checked just before the removal.
+        Client late = new Client();
+        late.session.admit(Optional.of(cached));
+        assertThat(late.call("GET k")).isEqualTo(RouterErrors.NO_AUTH);
+        assertThat(late.isClosed).isTrue();
+    }
+
+    @Test
+    void idleDatabaseIsReleasedAndKeepsItsUsersAndTotals() {
+        assertThat(router.layouts().active()).containsExactlyInAnyOrder(0, 1);
+        Client stays = client(token(BLOG, 0));
+        Client leaves = client(token(SHOP, 0));
+        leaves.call("ACL SETUSER bob on +@all ~* >pw");
+        leaves.call("SET k v");
+        leaves.session.close();
+        long writes = router.traffic(SHOP).writeCommands();
+
+        passSeconds(4 * Layouts.IDLE_TICKS_MAX);
+
+        assertThat(router.layouts().active()).containsExactlyInAnyOrder(0, 1, BLOG);
+        assertThat(stays.call("PING")).isEqualTo(Reply.PONG);
+        client(nameOf(SHOP) + "/bob pw").call("SET k w");
+        assertThat(router.traffic(SHOP).writeCommands()).isEqualTo(writes + 1);
+    }
+
+    @Test
+    void loginWaitsForTheDatabasesGroupAndThenGetsLoading() {
+        catalog.put(CreatedDatabases.of(BLOG + 1, record -> record.setFirstGroup("us/7")));
+        Client client = new Client();
+
+        assertThat(client.offer("AUTH " + token(BLOG + 1, 0))).isFalse();
+        passSeconds(5);
+
+        assertThat(client.call("AUTH " + token(BLOG + 1, 0))).isEqualTo(RouterErrors.LOOKUP_PENDING);
+    }
+}
