@@ -292,6 +292,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     @Override
+    public long visibleIndex(int database) {
+        return Math.max(state.visibleIndex(database), appliedIndex());
+    }
+
+    @Override
     public long leaderSilenceMillis() {
         long nanos = freshness.silenceNanos();
         return nanos == Long.MAX_VALUE ? nanos : nanos / 1_000_000;

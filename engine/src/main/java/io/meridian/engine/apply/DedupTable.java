@@ -5,10 +5,12 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.CorruptBytesException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,10 @@ final class DedupTable {
     /** The limit on stored reply bytes per origin. */
     static final int ORIGIN_BYTES_MAX = 4 << 20;
 
-    /** Larger replies of a batch are dropped; only the fact that it was applied is kept. */
+    /**
+     * Larger replies of a batch are dropped; only the fact that it was applied is kept. From feature level 3 the limit
+     * applies to each database in the batch.
+     */
     static final int BATCH_BYTES_MAX = 64 << 10;
 
     /** The limit on stored reply bytes across all origins. */
@@ -44,6 +49,7 @@ final class DedupTable {
     private final LinkedHashMap<Long, Origin> origins = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
     private boolean isLegacy;
+    private final RetainedReplies encoder = new RetainedReplies();
 
     /** One origin's applied batches from its lowest unacknowledged sequence onward, sorted by sequence. */
     private static final class Origin {
@@ -113,7 +119,7 @@ final class DedupTable {
             return DROPPED;
         }
         int position = known.find(sequence);
-        return position < 0 ? null : known.replies[position];
+        return position < 0 ? null : RetainedReplies.plain(known.replies[position]);
     }
 
     /** Marks an origin as recently seen, and drops the replies that it has acknowledged. */
@@ -142,15 +148,56 @@ final class DedupTable {
         }
         int position = known.find(sequence);
         if (position < 0 && sequence >= known.minSequence) {
-            known.insert(-position - 1, sequence, replies.length > BATCH_BYTES_MAX ? DROPPED : replies);
+            boolean isTooLarge = replies.length > BATCH_BYTES_MAX && !RetainedReplies.isByDatabase(replies);
+            known.insert(-position - 1, sequence, isTooLarge ? DROPPED : replies);
+        }
+        if (known.bytes > ORIGIN_BYTES_MAX) {
+            var _ = shed(List.of(known), known.bytes - ORIGIN_BYTES_MAX);
         }
         known.shrinkTo(ORIGIN_BYTES_MAX);
         bytes += known.bytes;
+        if (bytes > BYTES_MAX) {
+            bytes -= shed(origins.values(), bytes - BYTES_MAX);
+        }
         for (Iterator<Origin> oldestFirst = origins.values().iterator(); bytes > BYTES_MAX; ) {
             Origin oldest = oldestFirst.next();
             bytes -= oldest.bytes;
             oldest.shrinkTo(0);
         }
+    }
+
+    /**
+     * Drops the oldest replies of the databases that have the most, and returns the freed bytes. Each such database
+     * loses a quarter of its replies at least, so that the next batches need not count again.
+     */
+    private static long shed(Collection<Origin> from, long excess) {
+        TreeMap<Integer, Long> byDatabase = new TreeMap<>();
+        for (Origin origin : from) {
+            for (int i = origin.head; i < origin.tail; i++) {
+                RetainedReplies.count(origin.replies[i], byDatabase);
+            }
+        }
+        List<Map.Entry<Integer, Long>> largestFirst = new ArrayList<>(byDatabase.entrySet());
+        largestFirst.sort(Map.Entry.<Integer, Long>comparingByValue().reversed());
+        long freed = 0;
+        for (int next = 0; next < largestFirst.size() && freed < excess; next++) {
+            Map.Entry<Integer, Long> largest = largestFirst.get(next);
+            long target = Math.max(excess, freed + largest.getValue() / 4);
+            for (Origin origin : from) {
+                for (int i = origin.head; i < origin.tail && freed < target; i++) {
+                    byte[] rest = RetainedReplies.without(origin.replies[i], largest.getKey());
+                    freed += origin.replies[i].length - rest.length;
+                    origin.bytes -= origin.replies[i].length - rest.length;
+                    origin.replies[i] = rest;
+                }
+            }
+        }
+        return freed;
+    }
+
+    /** The encoder for the next batch's replies, from feature level 3. */
+    RetainedReplies encoder() {
+        return encoder.begin();
     }
 
     /** Whether the last applied entry, and so every batch here, comes from release 8ceb6ca. */

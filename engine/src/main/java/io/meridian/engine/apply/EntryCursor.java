@@ -7,6 +7,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CorruptEntryException;
 import io.meridian.engine.entry.EntryReader;
@@ -150,6 +151,10 @@ public final class EntryCursor {
                         state.keys().budget().markEvicting(evicting.database());
                         yield NONE;
                     }
+                    case Section.ScriptLimit limit -> {
+                        limit(limit);
+                        yield NONE;
+                    }
                     case Section.Evict evict -> new Reply[] {Reply.Int.of(evict(evict))};
                     case Section.ClockOffset clock -> {
                         state.keys().aheadMillis(clock.aheadMillis());
@@ -182,6 +187,14 @@ public final class EntryCursor {
         }
     }
 
+    private void limit(Section.ScriptLimit section) {
+        state.keys().scriptWork().limit(section.database(), section.steps());
+        piggybackedScripts.limit(section.database(), section.steps());
+        if (section.isOverdrawn()) {
+            state.keys().scriptWork().markOverdrawn(section.database());
+        }
+    }
+
     private int evict(Section.Evict section) {
         return state.keys()
                 .evict(section.database(), section.number(), section.chosenAt(), section.keys(), epochMillis);
@@ -205,6 +218,7 @@ public final class EntryCursor {
         ByteReader in = new ByteReader(known == null ? section.bytes() : Bytes.of(known));
         Reply[] replies = new Reply[batch == null ? section.items() : batch.size()];
         ReplyBudget budget = new ReplyBudget();
+        RetainedReplies retained = state.featureLevel() >= FeatureLevels.LEVEL_3 ? dedup.encoder() : null;
         int writes = 0;
         for (int i = 0; i < replies.length; i++) {
             CommandBatch.Item item = batch == null ? null : batch.items().get(i);
@@ -212,7 +226,7 @@ public final class EntryCursor {
             if (item != null && query != null) {
                 NumberedView view = state.view(item.database(), item.number(), epochMillis, readSeed())
                         .countedWith(piggybackedScripts);
-                replies[i] = timer == null ? budget.read(query, view) : timer.read(i, budget, query, view);
+                replies[i] = read(i, query, view, budget, timer);
             } else if (known == null) {
                 if (writes > 0
                         && (writes % KeyPrefetcher.COUNT == 0 || state.items().hadProcedure())) {
@@ -228,6 +242,9 @@ public final class EntryCursor {
                 state.effects().begin(section.origin(), section.sequence(), writes);
                 replies[i] = written.written(timer == null ? state.items().apply(in, at) : timed(timer, i, in, at));
                 state.keys().recordAppends(index);
+                if (retained != null) {
+                    retained.add(state.items().database(), replies[i]);
+                }
             } else {
                 replies[i] = known.length == 0 ? Errors.REPLY_NOT_KEPT : ReplyCodec.read(in);
             }
@@ -237,9 +254,22 @@ public final class EntryCursor {
                     "batch has data left after item " + section.items() + ", or differs from its first copy");
         }
         if (known == null) {
-            dedup.store(section.origin(), section.sequence(), state.items().encoded(replies, batch));
+            byte[] encoded = retained == null ? state.items().encoded(replies, batch) : retained.finish();
+            dedup.store(section.origin(), section.sequence(), encoded);
         }
         return replies;
+    }
+
+    private Reply read(int position, Query query, NumberedView view, ReplyBudget budget, @Nullable ItemTimer timer) {
+        piggybackedScripts.beginItem(view.database());
+        if (piggybackedScripts.isLimited()) {
+            state.keys().readers().admitOtherDatabases(view.database());
+        }
+        try {
+            return timer == null ? budget.read(query, view) : timer.read(position, budget, query, view);
+        } finally {
+            var _ = state.keys().readers().excludeOtherDatabases();
+        }
     }
 
     private Reply timed(ItemTimer timer, int position, ByteReader in, EntryContext at) {

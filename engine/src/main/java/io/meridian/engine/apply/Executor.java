@@ -21,6 +21,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -114,6 +115,9 @@ final class Executor {
             if (lacksMemory(write.spec(), isFull)) {
                 return Errors.OUT_OF_MEMORY;
             }
+            if (lacksTime(write.spec())) {
+                return ScriptBudget.EXHAUSTED;
+            }
             KeyOwnership partial = keys.partialOwnership(database);
             if (partial != null
                     && !write.spec().has(Flag.FROM_NODES)
@@ -123,6 +127,11 @@ final class Executor {
             return run(write.parser().parseAgain(line), database, number, at, isFull);
         }
         throw new CorruptEntryException("not a write command: " + line.textAt(0));
+    }
+
+    /** Whether a command, or a transaction that contains it, is rejected because its database has no time left. */
+    boolean lacksTime(Spec spec) {
+        return keys.scriptWork().isExhausted() && !spec.has(Flag.FAST) && !spec.has(Flag.FROM_NODES);
     }
 
     /** Whether a command is rejected with OOM, unless its transaction or script has already written. */
@@ -157,7 +166,10 @@ final class Executor {
                 case Command.Procedure procedure -> {
                     keys.isAtomic(true);
                     hadProcedure = true;
-                    yield procedure.in(new NestedExecution(database, number, at, isFull));
+                    NestedExecution execution = new NestedExecution(database, number, at, isFull);
+                    Reply reply = procedure.in(execution);
+                    keys.scriptWork().chargeUnits(execution.keys().workUnits());
+                    yield reply;
                 }
             };
         } catch (CommandException refused) {
@@ -209,6 +221,11 @@ final class Executor {
             } else {
                 refusesWrites = script.mayAddData();
             }
+        }
+
+        @Override
+        public <T> T amongOtherDatabases(Supplier<T> work) {
+            return keys.readers().amongOtherDatabases(database, work);
         }
 
         @Override
@@ -269,8 +286,14 @@ final class Executor {
             }
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));
-            Reply reply = Executor.this.run(action.get(), database, number, own, isFull);
+            Command.Action parsed = action.get();
+            boolean wasOpen = keys.readers().excludeOtherDatabases();
+            Reply reply = Executor.this.run(parsed, database, number, own, isFull);
             keys.budget().recordWrite();
+            if (wasOpen) {
+                // Not after an exception, which may leave shared structures inconsistent.
+                keys.readers().admitOtherDatabases(database);
+            }
             return reply;
         }
     }

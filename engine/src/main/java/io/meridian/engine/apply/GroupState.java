@@ -23,6 +23,7 @@ import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.keyspace.ReadContext;
+import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -169,7 +170,12 @@ public final class GroupState {
 
     /** Creates a view for a short query, which fetches the time lazily or not at all. */
     public NumberedView view(int database, int number, ReadContext context) {
-        return keys.view(database, number, epochMillis, context).withAccessStats();
+        return view(database, number, context, epochMillis);
+    }
+
+    /** The same, with the time of an earlier entry as the one that confirms expiry. */
+    public NumberedView view(int database, int number, ReadContext context, long entryMillis) {
+        return keys.view(database, number, entryMillis, context).withAccessStats();
     }
 
     /** Creates a keyspace for one mutation outside any entry, for command tests. */
@@ -183,7 +189,7 @@ public final class GroupState {
     }
 
     /** Sets how readers are admitted during a long command of an entry. */
-    public void readers(GroupKeys.ReaderGate readers) {
+    public void readers(ReaderGate readers) {
         keys.readers(readers);
     }
 

@@ -5,9 +5,11 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.keyspace.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,6 +17,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Reading the clock can cost half as much as a small write. So only one rotating item per batch is timed, plus any
  * item that did a lot of work, unless the batch asks for all. Timing never affects the commands.
+ *
+ * <p>The clock is also read wherever the database changes, so that each can be {@linkplain #charge charged} its time.
  */
 public final class ItemTimer {
     /** An item with more work units and argument bytes than this may have been slow. */
@@ -29,12 +33,23 @@ public final class ItemTimer {
     private final List<ItemTime> times = new ArrayList<>(1);
     private long sinceNanos;
 
+    private final CommandBatch batch;
+    private final TreeMap<Integer, TimeAccounts.Use> earlierRuns = new TreeMap<>();
+    // The current run of items of one database.
+    private int database;
+    private long runNanos;
+    private int commands;
+    private long slowNanos;
+    private int slowCommands;
+
     /** @param nanoClock a monotonic clock */
     public ItemTimer(LongSupplier nanoClock, CommandBatch batch) {
         this.nanoClock = nanoClock;
         this.timesAll = batch.timesAll();
         this.sample = (int) Long.remainderUnsigned(batch.sequence(), Math.max(1, batch.size()));
         this.sinceNanos = nanoClock.getAsLong();
+        this.batch = batch;
+        this.runNanos = sinceNanos;
     }
 
     /** Restarts the measurement after yielding to readers, so that their time is not charged to an item. */
@@ -44,6 +59,13 @@ public final class ItemTimer {
 
     /** Marks the start of the item at this position in the batch. */
     void start(int position) {
+        int next = batch.items().get(position).database();
+        if (next != database && commands > 0) {
+            endRun();
+            sinceNanos = runNanos;
+        }
+        database = next;
+        commands++;
         if (position > 0 && (timesAll || position == sample)) {
             sinceNanos = nanoClock.getAsLong();
         }
@@ -52,6 +74,7 @@ public final class ItemTimer {
     /** Runs the read at this position, and times it if needed. */
     public Reply read(int position, ReplyBudget budget, Query query, KeyspaceView view) {
         start(position);
+        view.scriptWork().beginItem(view.database());
         long scriptSteps = view.scriptWork().steps();
         Reply reply = budget.read(query, view);
         stop(position, view.workUnits(), view.scriptWork().steps() > scriptSteps);
@@ -72,10 +95,48 @@ public final class ItemTimer {
         long now = nanoClock.getAsLong();
         long took = now - sinceNanos;
         sinceNanos = now;
+        if (took >= SLOW_NANOS) {
+            slowNanos += took;
+            slowCommands++;
+        }
         boolean isSample = position == sample && !timesAll && took < SLOW_NANOS;
         if (isSample || timesAll || took >= SLOW_NANOS) {
             times.add(new ItemTime(position, took, isSample));
         }
+    }
+
+    private void endRun() {
+        long now = nanoClock.getAsLong();
+        earlierRuns.merge(
+                database,
+                new TimeAccounts.Use(now - runNanos, commands, slowNanos, slowCommands),
+                (one, other) -> new TimeAccounts.Use(
+                        one.nanos() + other.nanos(),
+                        one.commands() + other.commands(),
+                        one.slowNanos() + other.slowNanos(),
+                        one.slowCommands() + other.slowCommands()));
+        runNanos = now;
+        commands = 0;
+        slowNanos = 0;
+        slowCommands = 0;
+    }
+
+    /**
+     * Charges each database for its items, right after the batch was applied. Returns the debts of those that have one.
+     */
+    public List<TimeAccounts.Debt> charge() {
+        if (commands > 0) {
+            endRun();
+        }
+        List<TimeAccounts.Debt> debts = new ArrayList<>(0);
+        earlierRuns.forEach((id, use) -> {
+            TimeAccounts.Debt debt = batch.accounts().charge(id, use);
+            if (debt != null) {
+                debts.add(debt);
+            }
+        });
+        earlierRuns.clear();
+        return debts;
     }
 
     /** The measured times by ascending position; valid once the batch has been applied. */

@@ -112,6 +112,7 @@ final class Items {
         executor.beginItem(in.at() - start);
         int database = reader.database();
         keys.beginItem(database);
+        long unitsBefore = keys.workUnits();
         boolean isFull = keys.budget().isExhausted();
         Reply reply =
                 switch (item) {
@@ -119,6 +120,8 @@ final class Items {
                     case Transaction transaction -> apply(transaction, database, at, isFull);
                 };
         keys.budget().endItem();
+        keys.scriptWork().chargeUnits(keys.workUnits() - unitsBefore);
+        keys.scriptWork().endItem();
         if (outcomes != null) {
             outcomes.endItem(reply);
         }
@@ -144,6 +147,9 @@ final class Items {
         // A transaction runs completely or not at all.
         if (keys.scriptWork().isSpent() && has(transaction, spec -> spec.family() == Family.SCRIPTING)) {
             return ScriptBudget.SPENT;
+        }
+        if (keys.scriptWork().isExhausted() && has(transaction, executor::lacksTime)) {
+            return ScriptBudget.EXHAUSTED;
         }
         long before = keys.version();
         Reply reply = executor.run(transaction, database, 0, at, isFull);
@@ -210,6 +216,11 @@ final class Items {
                         new IdempotencyTable.Request(request.content(), at.epochMillis()),
                         scratch.toBytes(),
                         request.memoryBytesMax());
+    }
+
+    /** The database of the item that was applied last. */
+    int database() {
+        return reader.database();
     }
 
     /** Whether a transaction or script, which may be slow, has run since the last call. */

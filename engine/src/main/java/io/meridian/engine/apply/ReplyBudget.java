@@ -7,6 +7,7 @@ import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.RetainedReply;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.script.ScriptBudget;
 
 /**
  * Limits the total reply size of one transaction, one batch's reads, or one entry's writes.
@@ -68,9 +69,20 @@ public final class ReplyBudget {
         return new ReplyBudget(ENTRY_BYTES_MAX, APPLIED_IN_ENTRY);
     }
 
-    /** Runs a read; returns {@link #SPENT} if its reply does not fit or the budget is already spent. */
+    /**
+     * Runs a piggybacked read within its database's work limit; returns {@link #SPENT} if its reply does not fit or the
+     * budget is already spent.
+     */
     public Reply read(Query query, KeyspaceView keys) {
-        return left <= 0 ? SPENT : charge(query.answer(keys), SPENT);
+        ScriptBudget work = keys.scriptWork();
+        work.beginItem(keys.database());
+        if (work.isExhausted()) {
+            return ScriptBudget.EXHAUSTED;
+        }
+        Reply reply = left <= 0 ? SPENT : charge(query.answer(keys), SPENT);
+        work.chargeUnits(keys.workUnits());
+        work.endItem();
+        return reply;
     }
 
     /** Like {@link #read}, for a read inside a transaction, whose reply all replicas store. */

@@ -9,6 +9,7 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.ScriptCache;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs the commands inside a transaction or script with the same checks as standalone commands.
@@ -38,6 +39,14 @@ public interface Execution {
 
     /** Decides how much memory a script may use before it starts; throws if it must not start. */
     default void admit(ScriptIntent script) {}
+
+    /**
+     * Runs work that changes state only through {@link #run} and {@link #call}. Other databases may be read meanwhile,
+     * except during its writes.
+     */
+    default <T> T amongOtherDatabases(Supplier<T> work) {
+        return work.get();
+    }
 
     /** Why ACL rules would make {@link #call} reject a command; empty if it is allowed. */
     Optional<Denial> denial(Spec spec, Args line);

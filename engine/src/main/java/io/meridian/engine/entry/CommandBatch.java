@@ -46,6 +46,7 @@ public final class CommandBatch {
     private boolean isTraced;
     private long epoch;
     private @Nullable String rejection;
+    private TimeAccounts accounts = TimeAccounts.NONE;
 
     /**
      * @param origin the sender's id: unique across nodes and restarts, and never 0
@@ -141,6 +142,15 @@ public final class CommandBatch {
 
     public void epoch(long number) {
         this.epoch = number;
+    }
+
+    /** The accounts of the leader to which the batch is submitted. They are neither sent nor logged. */
+    public TimeAccounts accounts() {
+        return accounts;
+    }
+
+    public void accounts(TimeAccounts ofLeader) {
+        this.accounts = ofLeader;
     }
 
     /** The lowest sequence whose replies the origin still awaits; replies below it can be dropped. */
@@ -310,6 +320,9 @@ public final class CommandBatch {
 
         /** Called before {@code applied} if any items were timed. */
         default void timed(List<ItemTime> times) {}
+
+        /** Called before {@code applied} if any of the batch's databases is in debt. */
+        default void charged(List<TimeAccounts.Debt> debts) {}
 
         /** Called before {@code applied} for a traced batch that was written to the log. */
         default void staged(Stages stages) {}

@@ -105,6 +105,7 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.EVICTING -> new Section.Evicting(database(in));
             case EntryWriter.RESERVE -> new Section.Reserve(database(in));
             case EntryWriter.ALL_RESERVE -> new Section.Reserve(Section.Overdrawn.ALL);
+            case EntryWriter.SCRIPT_LIMIT -> new Section.ScriptLimit(database(in), in.varint(), in.u8() == 1);
             case EntryWriter.EVICT -> evict(in);
             default -> throw NewerVersionException.unknown("a section of kind " + kind);
         };

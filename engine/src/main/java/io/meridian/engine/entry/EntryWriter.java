@@ -27,6 +27,7 @@ import java.util.zip.CRC32C;
  *         | 11 database:varint                                      a database can evict keys
  *         | 12 database:varint                                      an overdrawn database is within its reserve
  *         | 13                                                      all databases are
+ *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
  * </pre>
  */
@@ -47,6 +48,7 @@ public final class EntryWriter {
     static final int EVICTING = 11;
     static final int RESERVE = 12;
     static final int ALL_RESERVE = 13;
+    static final int SCRIPT_LIMIT = 20;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -132,6 +134,12 @@ public final class EntryWriter {
             case Section.Reserve one -> {
                 out.u8(RESERVE);
                 out.varint(one.database());
+            }
+            case Section.ScriptLimit limit -> {
+                out.u8(SCRIPT_LIMIT);
+                out.varint(limit.database());
+                out.varint(limit.steps());
+                out.u8(limit.isOverdrawn() ? 1 : 0);
             }
             case Section.Evicting evicting -> {
                 out.u8(EVICTING);

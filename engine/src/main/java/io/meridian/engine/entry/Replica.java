@@ -142,14 +142,22 @@ public interface Replica extends GroupView {
     }
 
     /**
+     * The highest index whose effects a {@link #read} of this database may have seen. An entry that is being applied
+     * counts only once it has touched the database, so that sessions need not wait for a neighbour's script.
+     */
+    default long visibleIndex(int database) {
+        return visibleIndex();
+    }
+
+    /**
      * Describes the state that a just-finished local read observed.
      *
      * @param appliedBefore the applied index before the read
      * @param stalenessMillis measured during the read: an earlier or later measurement could understate the age of
      *     the data
      */
-    default ReadPosition readPosition(long appliedBefore, long stalenessMillis) {
-        long index = visibleIndex();
+    default ReadPosition readPosition(int database, long appliedBefore, long stalenessMillis) {
+        long index = visibleIndex(database);
         return new ReadPosition(incarnation(), index, appliedBefore >= index, stalenessMillis);
     }
 

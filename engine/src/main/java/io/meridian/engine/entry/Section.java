@@ -66,6 +66,14 @@ public sealed interface Section {
         }
     }
 
+    /**
+     * Limits one database's work in this entry. Needs feature level 3.
+     *
+     * @param steps the step limit of one script; 0 for the database's default
+     * @param isOverdrawn whether the database has no time left, so that only its fast commands run
+     */
+    record ScriptLimit(int database, long steps, boolean isOverdrawn) implements Section {}
+
     /** Removes at most {@code limit} keys and hash fields that have expired by the entry's time. */
     record Expire(int limit) implements Section {}
 

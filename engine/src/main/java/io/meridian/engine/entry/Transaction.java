@@ -60,6 +60,10 @@ public record Transaction(
                 return Reply.NIL_ARRAY;
             }
         }
+        return execution.amongOtherDatabases(() -> run(execution));
+    }
+
+    private Reply run(Execution execution) {
         long before = execution.workUnits();
         List<Reply> replies = new ArrayList<>(commands.size());
         for (Step step : commands) {

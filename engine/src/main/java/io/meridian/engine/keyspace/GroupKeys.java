@@ -71,18 +71,6 @@ public final class GroupKeys {
     /** The state that all numbered databases of a group share. */
     record Common(SipHash hash, RemovalHistory removals, AccessClock useClock, InPlaceChanges inPlace) {}
 
-    /** Lets the applier yield the group's lock to readers in the middle of an entry. */
-    public interface ReaderGate {
-        /** Runs read-only work under the shared lock, then takes the exclusive lock again. */
-        <T> T runShared(Supplier<T> work);
-
-        /** Admits readers that have waited long; called between two commands. */
-        default void admitWaiting() {}
-
-        /** Announces the database of the next command or transaction. */
-        default void beforeWrite(int database) {}
-    }
-
     /** Creates an empty group. The seed keys the hash, and so determines iteration order and the meaning of cursors. */
     public GroupKeys(long seed) {
         this.hash = SipHash.seeded(seed);
@@ -107,6 +95,10 @@ public final class GroupKeys {
     /** Sets how {@link Keyspace#prepare} admits readers; by default it admits none. */
     public void readers(ReaderGate gate) {
         readers = gate;
+    }
+
+    public ReaderGate readers() {
+        return readers;
     }
 
     /** Admits readers that have waited long. Call only between two commands or transactions of an entry. */
@@ -238,7 +230,11 @@ public final class GroupKeys {
     /** Starts the entry's next command or transaction. */
     public void beginItem(int database) {
         budget.beginItem(database);
-        scriptWork.beginItem();
+        if (featureLevel >= ScriptBudget.SEPARATE_LEVEL) {
+            scriptWork.beginItem(database);
+        } else {
+            scriptWork.beginItem();
+        }
         readers.beforeWrite(database);
     }
 

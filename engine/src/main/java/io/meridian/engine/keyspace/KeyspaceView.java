@@ -86,6 +86,11 @@ public interface KeyspaceView {
     /** Makes {@link #chargeWork} throw after a few thousand units; for queries on threads that must not be held up. */
     void requireShort();
 
+    /** How this query may release the group's lock between slices of its work; null if it must see a single state. */
+    default @Nullable LockPause pause() {
+        return null;
+    }
+
     /** Suppresses keymiss events from now on; for lookups that no client asked for. */
     default void suppressKeyMiss() {}
 

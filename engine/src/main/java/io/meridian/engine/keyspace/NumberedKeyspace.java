@@ -128,7 +128,10 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public <T> T prepare(long elements, Supplier<T> work) {
-        return keys.prepare(elements, work);
+        // While expiry is suspended, readers would see expired keys.
+        return elements > GroupKeys.SHORT_WORK_MAX && keys.isAtomic() && !keys.suspendsExpiry()
+                ? keys.readers().amongOtherDatabases(database, work)
+                : keys.prepare(elements, work);
     }
 
     @Override

@@ -50,6 +50,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     // The number of sibling views created. Each gets its own seed, so a transaction's commands draw different numbers.
     private long siblings;
     private @Nullable ScriptBudget scriptWork;
+    // Not inherited by siblings: the commands of a transaction or script must see one state.
+    private @Nullable LockPause pause;
 
     NumberedView(GroupKeys keys, int database, int number, long nowMillis, long settledMillis, long seed) {
         this.keys = keys;
@@ -167,7 +169,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public ScriptBudget scriptWork() {
         ScriptBudget work = root.scriptWork;
         if (work == null) {
-            work = new ScriptBudget();
+            work = ScriptBudget.of(database);
             root.scriptWork = work;
         }
         return work;
@@ -238,7 +240,17 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         root.mustBeShort = true;
     }
 
-    /** Cuts a short query's work limit to a tenth, because a write is waiting for it. */
+    /** Lets a long query release the group's lock between its slices. */
+    public void pauseWith(LockPause action) {
+        pause = action;
+    }
+
+    @Override
+    public @Nullable LockPause pause() {
+        return pause;
+    }
+
+    /** Cuts a short query's work limit to a tenth, because a write or another tenant may be waiting for it. */
     public void lowerWorkLimit() {
         root.shortMax = GroupKeys.SHORT_WORK_MAX / 10;
     }

@@ -3,16 +3,22 @@ package io.meridian.engine.script;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step budget shared by all scripts of one log entry, since a long entry stalls its group.
+ * The step budget of one log entry or one read, since a long entry stalls its group. From feature level 3 each database
+ * has its own.
  *
  * <p>Steps are counted identically on all replicas, regardless of which scripts a replica has already compiled.
+ *
+ * <p>A database may have a step limit of its own. Then all its commands in the entry, scripts or not, may do as much
+ * work as ten scripts at that limit, and the rest are refused.
  */
 public final class ScriptBudget {
     /**
@@ -20,6 +26,26 @@ public final class ScriptBudget {
      * feature level.
      */
     static final long STEPS_MAX = 400_000_000;
+
+    /** The highest step limit of one script: from a third of a second to over a second, depending on the script. */
+    public static final long SCRIPT_STEPS_MAX = 100_000_000;
+
+    /** The feature level from which each database has its own budget. */
+    public static final int SEPARATE_LEVEL = 3;
+
+    /** The lowest step limit that a database can have. */
+    public static final long SCRIPT_STEPS_MIN = 10_000;
+
+    /** The default step limit of one script in a database that was created at run time. */
+    public static final long CREATED_SCRIPT_STEPS = 10_000_000;
+
+    /** The cost in steps of one work unit, or of one command argument. */
+    public static final int ELEMENT_STEPS = 4;
+
+    private static final int SCRIPTS_PER_ENTRY = 10;
+
+    /** The least work that a database may do in one entry, so that a low limit refuses no ordinary pipeline. */
+    private static final long WORK_MIN = 10_000_000;
 
     /**
      * The steps charged for compiling one token. This deliberately exceeds the real cost, so that no entry compiles
@@ -37,36 +63,148 @@ public final class ScriptBudget {
     public static final Reply.Failure SPENT =
             FailureKind.BUSY.failure("the scripts before this one took too long: this was not run, send it again");
 
+    /** The error for a command that is skipped because the budget {@linkplain #isExhausted is exhausted}. */
+    public static final Reply.Failure EXHAUSTED =
+            FailureKind.BUSY.failure("slow commands have used up this database's time budget; the command was not run");
+
     // Allocated lazily, because few views run scripts.
     private @Nullable Set<Bytes> compiled;
     private @Nullable Bytes lastCompiled;
-    private long steps;
+    // Most entries have one database, which uses the first account and so allocates nothing.
+    private final Account first = new Account();
+    private @Nullable TreeMap<Integer, Account> others;
+    private Account account = first;
+
     private long stepsMax = STEPS_MAX;
+    // The steps that the current item's scripts have executed, and its work units.
+    private long itemSteps;
+    private long itemUnits;
+
+    /** What one database has used. */
+    private static final class Account {
+        static final int UNUSED = -1;
+
+        int database = UNUSED;
+        // The step limit of one script; 0 if the database has none of its own.
+        long limit;
+        boolean isOverdrawn;
+        // The steps of scripts, including their compilation.
+        long steps;
+        // The steps that finished items have executed. Compilation is left out, because it is charged far above its
+        // cost.
+        long work;
+
+        void open(int id) {
+            database = id;
+            limit = DatabaseIds.isCreated(id) ? CREATED_SCRIPT_STEPS : 0;
+        }
+
+        long workMax() {
+            return limit == 0 ? Long.MAX_VALUE : Math.max(WORK_MIN, SCRIPTS_PER_ENTRY * limit);
+        }
+    }
+
+    /** Creates the budget of one read. */
+    public static ScriptBudget of(int database) {
+        ScriptBudget budget = new ScriptBudget();
+        budget.beginItem(database);
+        return budget;
+    }
 
     public void begin() {
-        steps = 0;
+        first.database = Account.UNUSED;
+        first.limit = 0;
+        first.isOverdrawn = false;
+        first.steps = 0;
+        first.work = 0;
+        account = first;
+        others = null;
         compiled = null;
         lastCompiled = null;
     }
 
+    private Account accountOf(int database) {
+        if (first.database == Account.UNUSED) {
+            first.open(database);
+        }
+        if (first.database == database) {
+            return first;
+        }
+        if (others == null) {
+            others = new TreeMap<>();
+        }
+        return others.computeIfAbsent(database, id -> {
+            Account opened = new Account();
+            opened.open(id);
+            return opened;
+        });
+    }
+
+    /** Sets the step limit of each of a database's scripts; 0 keeps its default. */
+    public void limit(int database, long scriptSteps) {
+        if (scriptSteps != 0) {
+            accountOf(database).limit = Math.clamp(scriptSteps, SCRIPT_STEPS_MIN, SCRIPT_STEPS_MAX);
+        }
+    }
+
+    /** Makes a database's budget {@linkplain #isExhausted exhausted} from the start. */
+    public void markOverdrawn(int database) {
+        accountOf(database).isOverdrawn = true;
+    }
+
+    /** Starts the next command or transaction, on its database's budget. */
+    public void beginItem(int database) {
+        if (database != account.database) {
+            account = accountOf(database);
+        }
+        beginItem();
+    }
+
     /**
-     * Starts the next command or transaction.
+     * Starts the next command or transaction, on the same budget as the last one.
      *
      * <p>Unless the budget is already spent, the item gets a full entry's worth of steps. So other clients cannot abort
      * it halfway, and any item that fits on its own succeeds on retry.
      */
     public void beginItem() {
-        stepsMax = isSpent() ? 0 : steps + STEPS_MAX;
+        stepsMax = isSpent() ? 0 : account.steps + STEPS_MAX;
+        itemSteps = 0;
+        itemUnits = 0;
+    }
+
+    /** Charges work units of the current item. */
+    public void chargeUnits(long units) {
+        itemUnits += units;
+    }
+
+    /** Ends the current item. A script's steps already include the work units of its commands. */
+    public void endItem() {
+        account.work += Math.max(itemSteps, itemUnits * ELEMENT_STEPS);
+    }
+
+    /** Whether the current item's database has a step limit of its own. */
+    public boolean isLimited() {
+        return account.limit != 0;
+    }
+
+    /** The step limit of one script of the current item. */
+    public long scriptStepsMax() {
+        return isLimited() ? account.limit : SCRIPT_STEPS_MAX;
+    }
+
+    /** Whether the current item's database has done all the work that it may, in scripts or other commands. */
+    public boolean isExhausted() {
+        return account.isOverdrawn || account.work >= account.workMax();
     }
 
     /** Whether the scripts of further commands must be skipped. */
     public boolean isSpent() {
-        return steps >= STEPS_MAX;
+        return account.steps >= STEPS_MAX;
     }
 
     /** Throws if earlier scripts have spent the budget; call before running or loading a script. */
     public void checkNotSpent() {
-        if (steps >= stepsMax) {
+        if (account.steps >= stepsMax || itemSteps >= account.workMax()) {
             throw new CommandException(SPENT);
         }
     }
@@ -98,12 +236,18 @@ public final class ScriptBudget {
     }
 
     /** Charges the steps that a script executed. */
-    public void charge(long count) {
-        steps += count;
+    public void chargeRun(long count) {
+        itemSteps += count;
+        charge(count);
     }
 
-    /** The steps charged so far. */
+    /** Charges steps for preparing a script. */
+    public void charge(long count) {
+        account.steps += count;
+    }
+
+    /** The steps charged so far to the current item's database. */
     public long steps() {
-        return steps;
+        return account.steps;
     }
 }

@@ -12,9 +12,9 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.keyspace.ReaderGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -208,7 +208,7 @@ class LongCommandsTest {
     void watchDetectsAKeyThatWasBeingCreated() {
         Bytes made = Bytes.of("made");
         AtomicLong watched = new AtomicLong();
-        state.readers(new GroupKeys.ReaderGate() {
+        state.readers(new ReaderGate() {
             @Override
             public <T> T runShared(Supplier<T> work) {
                 watched.set(state.view(0, 0, 1000, 1).versionOf(made));
@@ -223,8 +223,8 @@ class LongCommandsTest {
         assertThat(state.view(0, 0, 1000, 1).isUnchanged(made, watched.get())).isFalse();
     }
 
-    private GroupKeys.ReaderGate letIn() {
-        return new GroupKeys.ReaderGate() {
+    private ReaderGate letIn() {
+        return new ReaderGate() {
             @Override
             public <T> T runShared(Supplier<T> work) {
                 timesAdmitted++;

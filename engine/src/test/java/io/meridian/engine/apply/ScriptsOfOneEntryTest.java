@@ -12,7 +12,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.engine.testing.Batches;
 import java.util.Arrays;
 import java.util.List;
@@ -100,7 +100,7 @@ final class ScriptsOfOneEntryTest {
     @Test
     void runawayScriptsShareOneBudgetAndReadersRunInBetween() {
         AtomicInteger passes = new AtomicInteger();
-        state.readers(new GroupKeys.ReaderGate() {
+        state.readers(new ReaderGate() {
             @Override
             public <T> T runShared(Supplier<T> work) {
                 return work.get();

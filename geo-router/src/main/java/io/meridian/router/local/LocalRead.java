@@ -77,7 +77,10 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
         long applied = replica.appliedIndex();
         Reply reply = checked.runShort(replica, database, number, query, level);
         return new FirstTry(
-                reply, replica.readPosition(applied, checked.stalenessMillis()), checked.nanos(), checked.isLong());
+                reply,
+                replica.readPosition(database, applied, checked.stalenessMillis()),
+                checked.nanos(),
+                checked.isLong());
     }
 
     private void proceed(FirstTry firstTry, Consistency level, Executor completionExecutor, Completion completion) {
@@ -96,7 +99,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
         long applied = replica.appliedIndex();
         CheckedQuery checked = CheckedQuery.timed(longReads.environment());
         Reply reply = checked.run(replica, database, number, this::runLong, level);
-        Replica.ReadPosition shown = replica.readPosition(applied, checked.stalenessMillis());
+        Replica.ReadPosition shown = replica.readPosition(database, applied, checked.stalenessMillis());
         completionExecutor.execute(() -> complete(completion, reply, shown, checked.nanos()));
     }
 

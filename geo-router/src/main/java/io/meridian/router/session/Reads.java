@@ -481,7 +481,7 @@ public final class Reads {
 
     /** Raises the minimum index to the local replica's visible index after a read, and returns that index. */
     private long recordLocalRead(GroupRoute route, Replica replica) {
-        long index = replica.visibleIndex();
+        long index = replica.visibleIndex(login.databaseId());
         minIndexes().recordLocalRead(route, replica.incarnation(), index);
         return index;
     }

@@ -298,7 +298,7 @@ final class EarlyLoginTest {
             Args line = asked.read().args();
             Command.Query query =
                     ((Command.Read) AllCommands.TABLE.require(line)).parser().parse(line);
-            asked.completion().done(replica.read(asked.read().database(), 0, query), replica.readPosition(0, 0));
+            asked.completion().done(replica.read(asked.read().database(), 0, query), replica.readPosition(0, 0, 0));
         }
         requests.clear();
     }

@@ -132,7 +132,7 @@ final class LaggingGroup {
                         asked.readLinearizable(read.database(), read.number(), query, Runnable::run, back);
                     } else {
                         Reply reply = asked.read(read.database(), read.number(), query);
-                        back.done(reply, asked.readPosition(asked.appliedIndex(), 0));
+                        back.done(reply, asked.readPosition(0, asked.appliedIndex(), 0));
                     }
                 });
             }
@@ -300,7 +300,7 @@ final class LaggingGroup {
             var _ = whenApplied(log.size(), WAIT_MILLIS_MAX, isApplied -> {
                 if (isApplied) {
                     reader.execute(
-                            () -> completion.done(read(database, number, query), readPosition(appliedIndex(), 0)));
+                            () -> completion.done(read(database, number, query), readPosition(0, appliedIndex(), 0)));
                 } else {
                     completion.failed("not applied yet");
                 }

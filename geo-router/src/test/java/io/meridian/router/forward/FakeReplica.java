@@ -148,7 +148,7 @@ final class FakeReplica implements Replica {
 
     @Override
     public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
-        reader.execute(() -> completion.done(read(database, number, query), readPosition(appliedIndex(), 0)));
+        reader.execute(() -> completion.done(read(database, number, query), readPosition(0, appliedIndex(), 0)));
     }
 
     @Override

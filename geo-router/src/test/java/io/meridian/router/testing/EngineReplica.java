@@ -413,7 +413,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     public void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
         applier.execute(() -> {
             if (leading) {
-                reader.execute(() -> completion.done(read(database, number, query), readPosition(applied, 0)));
+                reader.execute(() -> completion.done(read(database, number, query), readPosition(0, applied, 0)));
             } else {
                 completion.failed("no leader");
             }
@@ -488,6 +488,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
             effectListeners.forEach(listener -> listener.accept(effects.enqueue()));
         }
         completion.timed(timer.times());
+        completion.charged(timer.charge());
         completion.applied(replies, incarnation(), applied, cursor.isDuplicate());
     }
 

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * <p>Such a thread waits at most {@link #BRIEF_NANOS}, and only once per long exclusive hold. Its reads are then
  * deferred to the lock's own thread, which runs them together as soon as the applier lets readers in. Callers must
  * bound the number of reads that they defer. Thread-safe.
+ *
+ * <p>The holder of the exclusive lock can open a bypass while it changes nothing, as a script does between its writes.
+ * Queries of other databases then run although the lock is held (ADR 0079). Their stamps are negative.
  */
 public final class GroupLock {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLock.class);
@@ -37,7 +40,22 @@ public final class GroupLock {
     /** How often a long read checks whether the waiting writer has acquired the lock. */
     private static final long WRITE_PAUSE_NANOS = 100_000;
 
+    /** How many times a thread checks the bypass before it sleeps. Most reads and writes take under a microsecond. */
+    private static final int SPINS = 200;
+
+    private static final int NO_DATABASE = -1;
+
     private final StampedLock lock = new StampedLock();
+
+    // Write-locked except while the bypass is open.
+    private final StampedLock bypass = new StampedLock();
+    // The stamp of that write lock; 0 while the bypass is open. Guarded by the exclusive lock.
+    private long bypassStamp = bypass.writeLock();
+    // The database that may not use the bypass; set from its first opening until the exclusive lock is released.
+    private volatile int excluded = NO_DATABASE;
+    // Whether a reader has waited for the bypass in vain since it was last open.
+    private volatile boolean isBypassStuck;
+
     private final AtomicInteger waitingReaders = new AtomicInteger();
     private final AtomicInteger waitingWriters = new AtomicInteger();
     // Each runs under the shared lock, and returns an action to run after the lock is released.
@@ -82,8 +100,138 @@ public final class GroupLock {
         return stamp;
     }
 
+    /** Like {@link #tryLockShared()}, for a short query of one database, which may take the bypass. */
+    public long tryLockShared(int database) {
+        long stamp = lock.tryReadLock();
+        if (stamp != 0) {
+            return stamp;
+        }
+        return mayBypass(database) || !isDeferring.get() ? pollBriefly(database) : 0;
+    }
+
+    private boolean mayBypass(int database) {
+        int running = excluded;
+        return running != NO_DATABASE && running != database;
+    }
+
+    /** Waits for the lock or the bypass, whichever comes first. */
+    private long pollBriefly(int database) {
+        long stamp = tryBypass(database);
+        if (stamp != 0 || (isBypassStuck && isDeferring.get())) {
+            return stamp;
+        }
+        long startNanos = System.nanoTime();
+        waitingReaders.incrementAndGet();
+        try {
+            for (int spin = 0; stamp == 0 && spin < SPINS && mayBypass(database); spin++) {
+                Thread.onSpinWait();
+                stamp = tryBypass(database);
+            }
+            while (stamp == 0 && System.nanoTime() - startNanos < BRIEF_NANOS) {
+                stamp = poll(database);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            waitingReaders.decrementAndGet();
+        }
+        if (stamp == 0) {
+            if (mayBypass(database)) {
+                isBypassStuck = true;
+            }
+            startReader();
+        }
+        return stamp;
+    }
+
+    private long poll(int database) throws InterruptedException {
+        long stamp = lock.tryReadLock(WRITE_PAUSE_NANOS, TimeUnit.NANOSECONDS);
+        return stamp != 0 ? stamp : tryBypass(database);
+    }
+
+    private long tryBypass(int database) {
+        long stamp = mayBypass(database) ? bypass.tryReadLock() : 0;
+        // Checked again under the stamp: another database's script may have started meanwhile.
+        if (stamp != 0 && !mayBypass(database)) {
+            bypass.unlockRead(stamp);
+            return 0;
+        }
+        return -stamp;
+    }
+
+    /**
+     * Like {@link #lockShared()}, for a long query of one database. It takes the bypass only past a long script: it
+     * delays the script's next write, and with it all readers of the script's database.
+     */
+    public long lockShared(int database) {
+        long stamp = lock.tryReadLock();
+        if (stamp != 0) {
+            return stamp;
+        }
+        waitingReaders.incrementAndGet();
+        try {
+            while (stamp == 0) {
+                stamp = lock.tryReadLock(BRIEF_NANOS, TimeUnit.NANOSECONDS);
+                stamp = stamp != 0 ? stamp : tryBypass(database);
+            }
+            return stamp;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return lock.readLock();
+        } finally {
+            waitingReaders.decrementAndGet();
+        }
+    }
+
+    /** Opens the bypass to all databases but one. Needs the exclusive lock. */
+    public void openBypass(int excludedDatabase) {
+        if (bypassStamp != 0) {
+            if (excluded != excludedDatabase) {
+                excluded = excludedDatabase;
+            }
+            bypass.unlockWrite(bypassStamp);
+            bypassStamp = 0;
+            if (isBypassStuck) {
+                isBypassStuck = false;
+            }
+        }
+    }
+
+    /** Whether the bypass is open. Needs the exclusive lock. */
+    public boolean isBypassOpen() {
+        return bypassStamp == 0;
+    }
+
+    /** Closes the open bypass if no reader is using it. Needs the exclusive lock. */
+    public boolean tryCloseBypass() {
+        bypassStamp = bypass.tryWriteLock();
+        return bypassStamp != 0;
+    }
+
+    /** Closes the open bypass once its readers have finished. Needs the exclusive lock. */
+    public void closeBypass() {
+        for (int spin = 0; spin < SPINS; spin++) {
+            if (tryCloseBypass()) {
+                return;
+            }
+            Thread.onSpinWait();
+        }
+        waitingWriters.incrementAndGet();
+        bypassStamp = bypass.writeLock();
+        waitingWriters.decrementAndGet();
+    }
+
+    /** Whether a thread is waiting for the shared lock or the bypass. */
+    public boolean isReaderWaiting() {
+        return waitingReaders.get() > 0;
+    }
+
     public void unlockShared(long stamp) {
-        lock.unlockRead(stamp);
+        if (stamp < 0) {
+            bypass.unlockRead(-stamp);
+        } else {
+            lock.unlockRead(stamp);
+        }
     }
 
     /** See {@link io.meridian.engine.entry.Replica#readSoon(Supplier, Executor, Consumer)}. */
@@ -125,6 +273,7 @@ public final class GroupLock {
                 logFailure(() -> afterwards.add(deferred.remove().get()));
             }
         } finally {
+            isBypassStuck = false;
             isDeferring.set(false);
             lock.unlockRead(stamp);
         }
@@ -160,6 +309,9 @@ public final class GroupLock {
     }
 
     public void unlockExclusive(long stamp) {
+        if (excluded != NO_DATABASE) {
+            excluded = NO_DATABASE;
+        }
         lock.unlockWrite(stamp);
     }
 

@@ -7,6 +7,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class Proposal implements Closure {
         public long index;
         public boolean isRepetition;
         public List<ItemTime> times = List.of();
+        public List<TimeAccounts.Debt> debts = List.of();
         // Null unless the batch is traced.
         private CommandBatch.@Nullable Stages stages;
         // Whether the batch need not wait for eviction entries; set by Evictions.
@@ -60,6 +62,9 @@ public final class Proposal implements Closure {
             Callbacks.run(() -> {
                 if (!times.isEmpty()) {
                     completion.timed(times);
+                }
+                if (!debts.isEmpty()) {
+                    completion.charged(debts);
                 }
                 if (stages != null) {
                     completion.staged(stages);

@@ -4,8 +4,10 @@ package io.meridian.store.raft;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.store.eviction.Evictions;
 import io.meridian.store.memory.MemoryBudget;
@@ -13,8 +15,10 @@ import io.meridian.store.propose.Proposal;
 import io.meridian.store.propose.Proposal.PendingBatch;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Serializes a leader's log entries, reusing one buffer. One thread at a time. */
@@ -76,6 +80,9 @@ public final class EntryBuilder {
                 writer.add(new Section.Reserve(Section.Overdrawn.ALL));
             }
         }
+        if (state.groupLevel() >= FeatureLevels.LEVEL_3) {
+            addScriptLimits(proposal);
+        }
         List<Section> databaseSections = evictions.sectionsFor(proposal);
         databaseSections.forEach(writer::add);
         // The sections cover either all databases that are written to, or none.
@@ -89,6 +96,28 @@ public final class EntryBuilder {
             }
         }
         return writer.finish();
+    }
+
+    /** Adds the limits that differ from the defaults, so that all replicas stop a script at the same step. */
+    private void addScriptLimits(Proposal proposal) {
+        Set<Integer> seen = new HashSet<>();
+        int last = -1;
+        for (PendingBatch waiting : proposal.batches) {
+            TimeAccounts accounts = waiting.batch.accounts();
+            if (accounts.equals(TimeAccounts.NONE)) {
+                continue; // the node's own commands
+            }
+            for (CommandBatch.Item item : waiting.batch.items()) {
+                if (item.database() != last && seen.add(item.database())) {
+                    long steps = accounts.scriptSteps(item.database());
+                    boolean isOverdrawn = accounts.isOverdrawn(item.database());
+                    if (steps != 0 || isOverdrawn) {
+                        writer.add(new Section.ScriptLimit(item.database(), steps, isOverdrawn));
+                    }
+                }
+                last = item.database();
+            }
+        }
     }
 
     private static boolean marksFull(Section section) {

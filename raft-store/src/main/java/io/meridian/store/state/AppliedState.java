@@ -3,6 +3,7 @@ package io.meridian.store.state;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
@@ -16,7 +17,6 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.RemovalCounts;
-import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.ReadContext;
@@ -38,7 +38,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +49,6 @@ import org.jspecify.annotations.Nullable;
  * the lock.
  */
 public final class AppliedState {
-    /** How long a log entry may hold the lock before readers are let in between two of its sections. */
-    private static final long HOLD_NANOS = 1_000_000;
-
     private static final String INSTALLING_SNAPSHOT = "the node's replica is installing a snapshot";
 
     private final String group;
@@ -62,6 +58,7 @@ public final class AppliedState {
     private final GroupLock lock = new GroupLock();
     private final RecentWriters writers = new RecentWriters();
     private final GroupWalks walks;
+    private final EntryLock entryLock;
     private final ReadBatches reads;
     private final LongSupplier nanoTime;
     private final ClockOffsetHistory agreedClock = new ClockOffsetHistory();
@@ -83,9 +80,6 @@ public final class AppliedState {
     private volatile boolean isPaused;
     // The highest index that was applied before the state was dropped for a pause.
     private volatile long unloadedIndex;
-    // The exclusive lock's stamp while an entry is applied, and when the lock was taken. Applier thread only.
-    private long applyStamp;
-    private long heldSinceNanos;
     // Whether an entry failed halfway; its partial effects must never be read. Guarded by the lock.
     private boolean isPartlyApplied;
 
@@ -98,6 +92,7 @@ public final class AppliedState {
             RandomGenerator random) {
         this.walks = new GroupWalks(lock, walkMemory, nodeClock::nanos);
         this.nanoTime = nodeClock::nanos;
+        this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::countOldValues);
         this.reads = new ReadBatches(nanoTime, random);
         this.group = group;
         this.commands = commands;
@@ -112,6 +107,14 @@ public final class AppliedState {
 
     public long visibleIndex() {
         return visibleIndex;
+    }
+
+    /**
+     * See {@code Replica.visibleIndex(int)}. The order of the three reads matters, because entries follow each other.
+     */
+    public long visibleIndex(int database) {
+        long visible = visibleIndex;
+        return entryLock.hasTouched(database) ? visible : appliedIndex;
     }
 
     /** The group's incarnation; 0 before its first entry. */
@@ -290,14 +293,17 @@ public final class AppliedState {
 
     /** A view for a query that runs outside any entry; throws while {@link #isLoading}. Needs the lock. */
     private NumberedView view(int database, int number, Query query) {
-        NumberedView view = requireReadable(state).view(database, number, readContext);
+        // An entry whose index the read will not report must not confirm an expiry either.
+        long entryMillis = entryLock.hasTouched(database) ? state.epochMillis() : lastMillis;
+        NumberedView view = requireReadable(state).view(database, number, readContext, entryMillis);
         // A write that extends a key's TTL may have arrived in time and be waiting for the lock. A view that reads the
         // clock late checks for such a write at that point, so it settles no expiry wrongly; but an eventual read would
         // hide the key. A query that may hold the lock for long therefore fixes its time now.
         if (!query.isShort()) {
             var _ = view.nowMillis();
-        } else if (lock.isWriterWaiting()) {
-            // Short reads overtake a waiting entry, so a flood of the slowest ones would starve it.
+        } else if (lock.isWriterWaiting() || DatabaseIds.isCreated(database)) {
+            // Short reads overtake a waiting entry, so a flood of the slowest ones would starve it. A created
+            // database is also charged for its long reads, but not for short ones.
             view.lowerWorkLimit();
         }
         return view;
@@ -332,30 +338,40 @@ public final class AppliedState {
      * @param onLookups receives the view afterwards, to count the keys that the query looked up
      */
     public Reply answer(int database, int number, Query query, Consumer<NumberedView> onLookups) {
-        return answer(lock.lockShared(), database, number, query, onLookups);
+        try (LongReadLock held = new LongReadLock(lock, database, nanoTime)) {
+            return answer(database, number, query, onLookups, held);
+        }
     }
 
     /** Like {@link #answer}; returns null if an entry holds the lock for long. */
     public @Nullable Reply tryAnswer(int database, int number, Query query, Consumer<NumberedView> onLookups) {
-        long stamp = lock.tryLockShared();
-        return stamp == 0 ? null : answer(stamp, database, number, query, onLookups);
-    }
-
-    private Reply answer(long stamp, int database, int number, Query query, Consumer<NumberedView> onLookups) {
+        long stamp = lock.tryLockShared(database);
+        if (stamp == 0) {
+            return null;
+        }
         try {
-            NumberedView view;
-            try {
-                view = view(database, number, query);
-            } catch (CommandException unavailable) {
-                return unavailable.reply();
-            }
-            try {
-                return query.on(view);
-            } finally {
-                onLookups.accept(view);
-            }
+            return answer(database, number, query, onLookups, null);
         } finally {
             lock.unlockShared(stamp);
+        }
+    }
+
+    private Reply answer(
+            int database, int number, Query query, Consumer<NumberedView> onLookups, @Nullable LongReadLock held) {
+        NumberedView view;
+        try {
+            view = view(database, number, query);
+        } catch (CommandException unavailable) {
+            return unavailable.reply();
+        }
+        if (held != null) {
+            GroupState read = state;
+            held.allowPauses(view, () -> read.equals(state) && !isLoading() && !isPartlyApplied);
+        }
+        try {
+            return query.on(view);
+        } finally {
+            onLookups.accept(view);
         }
     }
 
@@ -384,16 +400,18 @@ public final class AppliedState {
      */
     public Effects.Taken apply(long index, Bytes entry, List<PendingBatch> batches) {
         int next = 0;
+        entryLock.beginEntry();
         visibleIndex = index;
         boolean isComplete = false;
         walks.awaitBudget();
-        lockForEntry();
+        entryLock.lock();
         try {
             walks.beginEntry(entry.length());
-            state.readers(interleavedReaders);
+            state.readers(entryLock);
             EntryCursor sections = state.open(index, entry);
             clock.advanceTo(sections.epochMillis());
             while (sections.hasNext()) {
+                entryLock.beforeSection(sections.peek());
                 PendingBatch waiting = null;
                 if (!batches.isEmpty() && sections.peek() instanceof Section.Writes) {
                     next = reads.answerNext(state, batches, next, sections);
@@ -402,9 +420,10 @@ public final class AppliedState {
                 if (waiting == null) {
                     sections.applyNext(null);
                 } else {
-                    ItemTimer timer = new ItemTimer(nanoTime, waiting.batch);
+                    ItemTimer timer = new ItemTimer(entryLock::busyNanos, waiting.batch);
                     waiting.replies = sections.applyNext(waiting.batch, timer);
                     waiting.times = timer.times();
+                    waiting.debts = timer.charge();
                     waiting.incarnation = state.incarnation();
                     waiting.index = index;
                     waiting.isRepetition = sections.isDuplicate();
@@ -412,7 +431,7 @@ public final class AppliedState {
                 if (sections.hasNext()) {
                     // Readers are not let in after the last section: they would see the whole entry before its index is
                     // published.
-                    interleavedReaders.admitWaiting();
+                    entryLock.admitWaiting();
                 }
             }
             reads.answerNext(state, batches, next, sections);
@@ -423,13 +442,8 @@ public final class AppliedState {
             return effects;
         } finally {
             isPartlyApplied = !isComplete;
-            lock.unlockExclusive(applyStamp);
+            entryLock.unlock();
         }
-    }
-
-    private void lockForEntry() {
-        applyStamp = lock.lockExclusively();
-        heldSinceNanos = nanoTime.getAsLong();
     }
 
     /** Updates the memory accounting of the running walk. Needs the exclusive lock. */
@@ -439,39 +453,6 @@ public final class AppliedState {
             walks.applied(memoryBytes);
         }
     }
-
-    /**
-     * Lets readers in between two commands, and while a command reads a huge value that it has not changed yet. They
-     * see the effects of the entry's earlier commands, which {@link #visibleIndex} reflects.
-     */
-    private final GroupKeys.ReaderGate interleavedReaders = new GroupKeys.ReaderGate() {
-        @Override
-        public <T> T runShared(Supplier<T> work) {
-            long shared = lock.downgrade(applyStamp);
-            try {
-                return work.get();
-            } finally {
-                lock.unlockShared(shared);
-                lockForEntry();
-            }
-        }
-
-        @Override
-        public void admitWaiting() {
-            if (nanoTime.getAsLong() - heldSinceNanos > HOLD_NANOS) {
-                countOldValues();
-                lock.unlockExclusive(applyStamp);
-                lock.letReadersPass();
-                walks.awaitBudget();
-                lockForEntry();
-            }
-        }
-
-        @Override
-        public void beforeWrite(int database) {
-            writers.record(database, heldSinceNanos);
-        }
-    };
 
     /** Publishes the state's index and statistics to other threads. Needs the exclusive lock. */
     private void publishApplied(long index) {

@@ -48,12 +48,14 @@ final class ReadBatches {
         for (int i = 0; i < replies.length; i++) {
             CommandBatch.Item item = items.get(i);
             Query query = Objects.requireNonNull(item.query(), "a write in a read-only batch");
+            scripts.limit(item.database(), waiting.batch.accounts().scriptSteps(item.database()));
             NumberedView view = state.view(item.database(), item.number(), nowMillis, random.nextLong())
                     .countedWith(scripts);
             replies[i] = timer.read(i, budget, query, view);
         }
         waiting.replies = replies;
         waiting.times = timer.times();
+        waiting.debts = timer.charge();
         waiting.incarnation = state.incarnation();
         waiting.index = index;
     }

@@ -26,6 +26,7 @@ import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.LockPause;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.ScanCursor;
 import io.meridian.engine.value.Value;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Commands on a whole numbered database, or on all of them. */
 public final class KeyspaceCommands {
@@ -62,6 +64,9 @@ public final class KeyspaceCommands {
      */
     private static final int SCANNED_BYTES_MAX = 4 << 20;
 
+    /** How many keys KEYS visits before it lets writes pass, where it may: about 50 microseconds. */
+    private static final int SLICE_KEYS = 256;
+
     private KeyspaceCommands() {}
 
     private static Reply randomKey(io.meridian.engine.keyspace.KeyspaceView keys) {
@@ -76,14 +81,23 @@ public final class KeyspaceCommands {
         return keys -> {
             keys.chargeWork(keys.size());
             List<Reply> found = new ArrayList<>();
-            keys.forEach((key, value) -> {
+            BiPredicate<Bytes, Value> collect = (key, value) -> {
                 keys.chargeWork(matchesAll ? 0 : glob.workUnits(key));
                 if (matchesAll || glob.matches(key)) {
                     found.add(new Reply.Bulk(key));
                     Reply.checkItems(found.size());
                 }
                 return true;
-            });
+            };
+            LockPause pause = keys.pause();
+            if (pause == null) {
+                keys.forEach(collect);
+            } else {
+                // The cursor follows the hash order, so no key is visited twice.
+                for (long at = keys.scan(0, SLICE_KEYS, collect); at != 0; at = keys.scan(at, SLICE_KEYS, collect)) {
+                    pause.letWritesPass();
+                }
+            }
             return new Reply.Array(found);
         };
     }

@@ -174,7 +174,8 @@ public final class FunctionCommands {
         ScriptBudget work = execution.keys().scriptWork();
         Script script = ScriptCommands.COMPILED.ofLibrary(work, digest, code);
         long before = work.steps();
-        List<Function> functions = ScriptCommands.withHost(host -> host.functionsOf(script, execution.readOnly()));
+        List<Function> functions = execution.amongOtherDatabases(
+                () -> ScriptCommands.withHost(host -> host.functionsOf(script, execution.readOnly())));
         if (functions.isEmpty()) {
             throw new CommandException("ERR No functions registered");
         }

@@ -93,9 +93,9 @@ record Invocation(Execution execution, Script script, Optional<Bytes> function, 
         execution.admit(this);
         execution.limitTo(arguments.rights(), flags.onlyKeys() ? Optional.of(arguments.keys()) : Optional.empty());
         Execution in = flags.noWrites() ? execution.readOnly() : execution;
-        return ScriptCommands.withHost(host -> function.isEmpty()
+        return execution.amongOtherDatabases(() -> ScriptCommands.withHost(host -> function.isEmpty()
                 ? host.run(script, in, arguments.keys(), arguments.argv())
-                : host.call(script, function.get(), in, arguments.keys(), arguments.argv()));
+                : host.call(script, function.get(), in, arguments.keys(), arguments.argv())));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.script.FunctionLibraries;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.lua.library.BasicLibrary;
 import io.meridian.lua.library.CoroutineLibrary;
 import io.meridian.lua.library.Libraries;
@@ -36,12 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptHost {
     /**
-     * The maximum instructions per script: from a third of a second to over a second, depending on the script. Changing
-     * it needs a new feature level, because a script must stop at the same point on all replicas.
-     */
-    private static final long STEPS_MAX = 100_000_000;
-
-    /**
      * The maximum memory that a script may hold; at feature level 1 its garbage counts too. Changing it needs a new
      * feature level.
      */
@@ -50,8 +45,7 @@ final class ScriptHost {
     /** The fixed cost of a command in instructions, excluding its reply. */
     private static final int COMMAND_STEPS = 200;
 
-    /** The cost in instructions of one work unit, or of one command argument. */
-    private static final int ELEMENT_STEPS = 4;
+    private static final int ELEMENT_STEPS = ScriptBudget.ELEMENT_STEPS;
 
     private static final int LOG_LINES_MAX = 10;
 
@@ -173,10 +167,11 @@ final class ScriptHost {
         database = in.keys().number();
         isResp3 = false;
         logLines = 0;
+        long stepsMax = in.keys().scriptWork().scriptStepsMax();
         if (in.keys().featureLevel() >= FeatureLevels.LEVEL_2) {
-            lua.beginCollecting(STEPS_MAX, MEMORY_MAX);
+            lua.beginCollecting(stepsMax, MEMORY_MAX);
         } else {
-            lua.begin(STEPS_MAX, MEMORY_MAX);
+            lua.begin(stepsMax, MEMORY_MAX);
         }
         libraries.reset(in.keys().draw(0));
         try {
@@ -198,7 +193,7 @@ final class ScriptHost {
             execution = null;
             // Release the last command, which may be large; this host may stay idle for days.
             line = new Args();
-            in.keys().scriptWork().charge(STEPS_MAX - Math.max(0, lua.budget().stepsLeft()));
+            in.keys().scriptWork().chargeRun(stepsMax - Math.max(0, lua.budget().stepsLeft()));
             lua.end();
             if (hasRegistered) {
                 // The earlier attempt to remove it fails if the script ran out of steps.
