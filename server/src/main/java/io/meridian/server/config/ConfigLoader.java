@@ -15,7 +15,8 @@ import java.util.Map;
 
 /** Builds a {@link NodeConfig} from a file and the environment, or reports everything that is wrong with them. */
 public final class ConfigLoader {
-    private static final long FILE_BYTES_MAX = 1 << 20;
+    /** Enough for tens of thousands of databases. */
+    static final int FILE_BYTES_MAX = 16 << 20;
 
     /** A valid configuration, with warnings about questionable values. */
     public record Loaded(NodeConfig config, List<Problem> warnings) {}

@@ -34,12 +34,15 @@ final class NodeConfigBuilder {
     private final Path folder;
     private final List<Problem> problems;
     private final Tokens tokens;
+    // Each database's position in the file, which is its default id.
+    private final Map<String, Integer> positions = new HashMap<>();
 
     NodeConfigBuilder(Values values, Path folder, Map<String, String> environment, List<Problem> problems) {
         this.values = values;
         this.folder = folder;
         this.problems = problems;
         this.tokens = new Tokens(values, folder, environment, this::report);
+        values.keysUnder("databases").forEach(database -> positions.put(database, positions.size()));
     }
 
     /** Adds a problem for each required setting or section that is missing. */
@@ -47,9 +50,6 @@ final class NodeConfigBuilder {
         findMissingOfCluster();
         require(Settings.NODE);
         require(Settings.DATA);
-        if (values.keysUnder("databases").isEmpty()) {
-            report("databases", "has no database: expected at least one");
-        }
         for (String database : values.keysUnder("databases")) {
             if (!values.has(DatabaseSettings.HOME, database)) {
                 report("databases." + database, "has no 'home': " + DatabaseSettings.HOME.doc());
@@ -342,7 +342,9 @@ final class NodeConfigBuilder {
                         "must be below " + groupsOf(home) + ", the initial number of groups of region '" + home + "'");
             }
             String other = databaseOfId.putIfAbsent(idOf(database), database);
-            if (other != null) {
+            if (idOf(database) > Database.CONFIGURED_ID_MAX) {
+                report("databases." + database, "is one too many: a file has at most 65,536 databases");
+            } else if (other != null) {
                 report(
                         DatabaseSettings.ID.at(database),
                         "is " + idOf(database) + ", the same as the id of '" + other + "': give each its own id");
@@ -521,8 +523,7 @@ final class NodeConfigBuilder {
     }
 
     private int idOf(String database) {
-        return values.find(DatabaseSettings.ID, database)
-                .orElseGet(() -> values.keysUnder("databases").indexOf(database));
+        return values.find(DatabaseSettings.ID, database).orElseGet(() -> positions.get(database));
     }
 
     private Optional<HostPort> ownAddress() {

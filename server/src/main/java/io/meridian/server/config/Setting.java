@@ -53,7 +53,8 @@ record Setting<T>(
     String at(String... names) {
         String path = name;
         for (String one : names) {
-            path = path.replaceFirst("<[a-z]+>", one);
+            int start = path.indexOf('<');
+            path = start < 0 ? path : path.substring(0, start) + one + path.substring(path.indexOf('>', start) + 1);
         }
         return path;
     }

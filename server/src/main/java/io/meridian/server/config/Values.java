@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The raw values from the file and the environment, by path; each has been validated against its setting's type. */
 final class Values {
@@ -16,12 +17,29 @@ final class Values {
     private final Map<String, RawValue> rawValues = new LinkedHashMap<>();
     private final Map<String, String> sections = new LinkedHashMap<>();
 
+    // The keys directly under each section, as the paths of sections and of values imply them.
+    private final Map<String, Set<String>> keysOfSections = new HashMap<>();
+    private final Map<String, Set<String>> keysOfValues = new HashMap<>();
+
     void put(String path, RawValue value) {
+        index(keysOfValues, path);
         rawValues.put(path, value);
     }
 
     void putSection(String path, String where) {
+        index(keysOfSections, path);
         sections.putIfAbsent(path, where);
+    }
+
+    private static void index(Map<String, Set<String>> keys, String path) {
+        int dot = path.lastIndexOf('.');
+        if (dot > 0) {
+            String section = path.substring(0, dot);
+            if (!keys.containsKey(section)) {
+                index(keys, section);
+            }
+            keys.computeIfAbsent(section, _ -> new LinkedHashSet<>()).add(path.substring(dot + 1));
+        }
     }
 
     /** Every value that was given, by its path. */
@@ -62,16 +80,8 @@ final class Values {
 
     /** The keys directly under a section, in file order. */
     List<String> keysUnder(String section) {
-        LinkedHashSet<String> keys = new LinkedHashSet<>();
-        List<String> paths = new ArrayList<>(sections.keySet());
-        paths.addAll(rawValues.keySet());
-        for (String path : paths) {
-            if (path.startsWith(section + ".")) {
-                String rest = path.substring(section.length() + 1);
-                int dot = rest.indexOf('.');
-                keys.add(dot < 0 ? rest : rest.substring(0, dot));
-            }
-        }
+        Set<String> keys = new LinkedHashSet<>(keysOfSections.getOrDefault(section, Set.of()));
+        keys.addAll(keysOfValues.getOrDefault(section, Set.of()));
         return List.copyOf(keys);
     }
 }

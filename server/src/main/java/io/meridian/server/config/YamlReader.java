@@ -55,6 +55,7 @@ final class YamlReader {
     private void read(String yaml) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
+        options.setCodePointLimit(ConfigLoader.FILE_BYTES_MAX);
         List<Node> documents = new ArrayList<>();
         try {
             new Yaml(options).composeAll(new StringReader(yaml)).forEach(documents::add);

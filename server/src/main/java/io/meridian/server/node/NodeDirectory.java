@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * A node's data directory, locked by this process until closed.
  *
- * <p>Its identity file names the cluster, the node, and each database with its id, home and initial group. A
+ * <p>Its identity file names the cluster, the node, and each configured database with its id, home and initial group. A
  * configuration that contradicts it is rejected; otherwise a node could run on another node's log, or a database could
  * get another's keys or lose its own.
  */
@@ -223,6 +224,12 @@ public final class NodeDirectory implements AutoCloseable {
      */
     private static Map<String, String> checkDatabases(
             Path path, Map<String, String> found, Map<String, String> configured) throws StartException {
+        Map<String, String> ownerOfId = new HashMap<>();
+        found.forEach((key, value) -> {
+            if (key.startsWith(DATABASE)) {
+                ownerOfId.put(idIn(value), key);
+            }
+        });
         for (Map.Entry<String, String> database : configured.entrySet()) {
             String name = database.getKey().substring(DATABASE.length());
             String before = found.getOrDefault(database.getKey(), database.getValue());
@@ -232,20 +239,21 @@ public final class NodeDirectory implements AutoCloseable {
                         "database '" + name + "' has id and home '" + before + "' in the data directory " + path
                                 + ", but '" + database.getValue() + "' in the configuration: neither can change");
             }
-            String id = database.getValue().substring(0, database.getValue().indexOf(' ') + 1);
-            for (Map.Entry<String, String> other : found.entrySet()) {
-                if (other.getKey().startsWith(DATABASE)
-                        && !other.getKey().equals(database.getKey())
-                        && other.getValue().startsWith(id)) {
-                    throw new StartException(
-                            ExitCode.CONFIG,
-                            "database '" + name + "' has the id " + id.strip() + ", which belongs to '"
-                                    + other.getKey().substring(DATABASE.length()) + "' in the data directory " + path
-                                    + ": an id is never reused");
-                }
+            String id = idIn(database.getValue());
+            String owner = ownerOfId.getOrDefault(id, database.getKey());
+            if (!owner.equals(database.getKey())) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        "database '" + name + "' has the id " + id + ", which belongs to '"
+                                + owner.substring(DATABASE.length()) + "' in the data directory " + path
+                                + ": an id is never reused");
             }
         }
         return configured;
+    }
+
+    private static String idIn(String idAndHome) {
+        return idAndHome.split(" ", 2)[0];
     }
 
     private static void recordGroups(Map<String, String> identity, NodeConfig config) {

@@ -271,9 +271,8 @@ final class ConfigLoaderTest {
                 .anySatisfy(line -> assertThat(line).startsWith("node.yaml: 'cluster' is missing"))
                 .anySatisfy(line -> assertThat(line).contains("'node' is missing", "MERIDIAN_NODE"))
                 .anySatisfy(line -> assertThat(line).startsWith("node.yaml: 'data' is missing"))
-                .anySatisfy(line -> assertThat(line).startsWith("node.yaml: 'regions' has no region"))
-                .anySatisfy(line -> assertThat(line).startsWith("node.yaml: 'databases' has no database"));
-        assertRefused("").hasSize(5);
+                .anySatisfy(line -> assertThat(line).startsWith("node.yaml: 'regions' has no region"));
+        assertRefused("").hasSize(4);
     }
 
     @Test
@@ -558,7 +557,7 @@ final class ConfigLoaderTest {
     void unreadableFileIsReportedByName() throws Exception {
         Path missing = folder.resolve("none.yaml");
         Path latin = Files.write(folder.resolve("latin.yaml"), new byte[] {'a', ':', ' ', (byte) 0xe9});
-        Path tooLong = Files.write(folder.resolve("long.yaml"), new byte[(1 << 20) + 1]);
+        Path tooLong = Files.write(folder.resolve("long.yaml"), new byte[ConfigLoader.FILE_BYTES_MAX + 1]);
 
         for (var expected : Map.of(missing, "there is no such file", latin, "it is not UTF-8", tooLong, "it is larger")
                 .entrySet()) {
