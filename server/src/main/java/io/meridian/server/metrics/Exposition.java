@@ -15,13 +15,23 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Renders metrics in Prometheus format with Micrometer. Not thread-safe, except for {@link #scrape}. */
 final class Exposition implements AutoCloseable {
@@ -68,7 +78,29 @@ final class Exposition implements AutoCloseable {
                                 .register(registry));
             case Series.HistogramSource(String doc, HistogramView view) ->
                 histograms(series.name(), doc).add(labels(series.labels()), view);
+            case Series.FamiliesSource(Supplier<List<MetricFamily>> families) -> {
+                MultiCollector collector = () -> new MetricSnapshots(
+                        families.get().stream().map(Exposition::snapshot).toList());
+                registry.getPrometheusRegistry().register(collector);
+            }
         }
+    }
+
+    private static MetricSnapshot snapshot(MetricFamily family) {
+        MetricMetadata metadata = new MetricMetadata(family.name().replace('.', '_'), family.doc());
+        Stream<Map.Entry<Map<String, String>, Long>> values = family.values().entrySet().stream();
+        return switch (family.type()) {
+            case COUNTER ->
+                new CounterSnapshot(
+                        metadata,
+                        values.map(one -> new CounterDataPointSnapshot(one.getValue(), labels(one.getKey()), null, 0))
+                                .toList());
+            case GAUGE ->
+                new GaugeSnapshot(
+                        metadata,
+                        values.map(one -> new GaugeDataPointSnapshot(one.getValue(), labels(one.getKey()), null))
+                                .toList());
+        };
     }
 
     private Histograms histograms(String name, String doc) {

@@ -4,6 +4,7 @@ package io.meridian.server.metrics;
 import io.meridian.control.common.MetricRegistry;
 import io.meridian.store.common.ReplicaStatus;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -151,6 +152,15 @@ public final class Meters implements MetricRegistry, AutoCloseable {
     /** Registers a histogram; its name must end in its unit: {@code meridian.group.commit.seconds}. */
     public void histogram(String name, String doc, Map<String, String> labels, HistogramView view) {
         add(new Series(name, labels), new Series.HistogramSource(doc, view));
+    }
+
+    /**
+     * Registers metrics whose series come and go. Each scrape calls the supplier once.
+     *
+     * @param prefix identifies the supplier; register each one only once
+     */
+    public void families(String prefix, Supplier<List<MetricFamily>> families) {
+        add(new Series(prefix, Map.of()), new Series.FamiliesSource(families));
     }
 
     private synchronized void add(Series series, Series.Source source) {

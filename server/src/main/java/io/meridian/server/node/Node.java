@@ -306,7 +306,7 @@ public final class Node implements AutoCloseable {
         this.serving = serving;
         started("frontends and store", serving);
         serving.registerHealthChecks(health);
-        new ServingMeters(config, meters).measure(serving);
+        new ServingMeters(meters).measure(serving);
         WanMeters.measure(serving.replicas().regions(), meters);
         new ReplicaOperations(config.node().name(), serving.store(), serving.metadata()::topology).addTo(operations);
         Verifications verifications =

@@ -4,12 +4,9 @@ package io.meridian.server.node;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.metadata.Database;
 import io.meridian.router.Router;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.stats.Counters;
-import io.meridian.router.stats.Traffic;
-import io.meridian.server.config.NodeConfig;
 import io.meridian.server.metrics.HistogramView;
 import io.meridian.server.metrics.Meters;
 import io.meridian.store.Replica;
@@ -20,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 
 /**
  * Registers the metrics of a node's store, replicas, clients, databases and commands.
@@ -56,11 +52,9 @@ final class ServingMeters {
             "WRONGPASS",
             "WRONGTYPE");
 
-    private final NodeConfig config;
     private final Meters meters;
 
-    ServingMeters(NodeConfig config, Meters meters) {
-        this.config = config;
+    ServingMeters(Meters meters) {
         this.meters = meters;
     }
 
@@ -89,9 +83,7 @@ final class ServingMeters {
                 meters.removeGroup(group);
             }
         });
-        for (Database database : config.databases().all()) {
-            measure(serving, database);
-        }
+        meters.families("meridian.database", new DatabaseMeters(serving)::collect);
     }
 
     private void measureStore(Serving serving) {
@@ -229,50 +221,5 @@ final class ServingMeters {
 
     private static HistogramView view(Histogram histogram, double unit, long boundMax) {
         return new HistogramView(histogram::counts, Histogram::upperBound, histogram::sum, unit, boundMax);
-    }
-
-    private void measure(Serving serving, Database database) {
-        int id = database.id();
-        Router router = serving.router();
-        Map<String, String> labels = Map.of("database", database.name());
-        meters.gauge(
-                "meridian.database.memory.bytes",
-                "Memory used by a database's keys and values on this node.",
-                labels,
-                () -> serving.store().memoryBytes(id));
-        meters.gauge(
-                "meridian.database.moving",
-                "1 while keys of a database are moving to another group.",
-                labels,
-                () -> serving.metadata().moves().isMoving(id) ? 1 : 0);
-        meters.gauge(
-                "meridian.database.connections",
-                "Clients of a database connected to this node.",
-                labels,
-                () -> router.quotas().connections(id));
-        meters.count(
-                "meridian.database.refused.commands",
-                "Commands refused because a database exceeded its quota.",
-                labels,
-                () -> router.quotas().refusals(id));
-        meters.count(
-                "meridian.database.received.bytes",
-                "Bytes that a database's clients have sent to this node.",
-                labels,
-                () -> router.traffic(id).readBytes());
-        meters.count(
-                "meridian.database.sent.bytes",
-                "Bytes that this node has sent to a database's clients.",
-                labels,
-                () -> router.traffic(id).writtenBytes());
-        Map<String, ToLongFunction<Traffic.Sum>> kinds = Map.of(
-                "read", Traffic.Sum::readCommands,
-                "write", Traffic.Sum::writeCommands,
-                "other", Traffic.Sum::otherCommands);
-        kinds.forEach((kind, commands) -> meters.count(
-                "meridian.database.commands",
-                "Commands that a database's clients ran on this node.",
-                Map.of("database", database.name(), "kind", kind),
-                () -> commands.applyAsLong(router.traffic(id))));
     }
 }
