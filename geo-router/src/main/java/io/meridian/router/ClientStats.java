@@ -6,7 +6,7 @@ import io.meridian.router.common.ClientState;
 import java.util.Collection;
 
 /**
- * Totals over all clients of a node.
+ * Totals over the clients of a node, or over those of one database.
  *
  * @param watchedKeys a key counts once for each client that watches it
  * @param inputBytesMax the largest unprocessed input of any client
@@ -14,6 +14,8 @@ import java.util.Collection;
  * @param memoryBytes the memory held for all clients
  */
 public record ClientStats(
+        int connected,
+        int blocked,
         int subscribed,
         int tracking,
         int watching,
@@ -22,6 +24,7 @@ public record ClientStats(
         long outputBytesMax,
         long memoryBytes) {
     static ClientStats of(Collection<RouterSession> sessions) {
+        int blocked = 0;
         int subscribed = 0;
         int tracking = 0;
         int watching = 0;
@@ -31,6 +34,7 @@ public record ClientStats(
         long memoryBytes = 0;
         for (RouterSession session : sessions) {
             ClientState clientState = session.clientState();
+            blocked += clientState.isBlocked() ? 1 : 0;
             subscribed += clientState.isSubscribed() ? 1 : 0;
             tracking += session.tracking().options().mode() == Mode.OFF ? 0 : 1;
             watching += clientState.watched() > 0 ? 1 : 0;
@@ -39,6 +43,15 @@ public record ClientStats(
             outputBytesMax = Math.max(outputBytesMax, clientState.waiting().output());
             memoryBytes += clientState.memoryBytes();
         }
-        return new ClientStats(subscribed, tracking, watching, watchedKeys, inputBytesMax, outputBytesMax, memoryBytes);
+        return new ClientStats(
+                sessions.size(),
+                blocked,
+                subscribed,
+                tracking,
+                watching,
+                watchedKeys,
+                inputBytesMax,
+                outputBytesMax,
+                memoryBytes);
     }
 }

@@ -122,6 +122,11 @@ public record Database(
 
     /** Whether it was created at run time. An adopted database keeps the behaviour of a configured one. */
     public boolean isCreated() {
+        return isCreated(id);
+    }
+
+    /** Whether this is the id of a database that was created at run time. */
+    public static boolean isCreated(int id) {
         return id > CONFIGURED_ID_MAX;
     }
 

@@ -13,7 +13,9 @@ import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.rdb.RdbFile;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.UnknownName;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
@@ -27,7 +29,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -191,13 +192,15 @@ public final class Exports implements AutoCloseable {
     }
 
     private Database database(Operation.Request request) {
-        List<Database> all = credentials.get().catalog().databases();
-        Optional<String> name = request.optional("database");
-        return all.stream()
-                .filter(database -> name.map(database.name()::equals).orElse(all.size() == 1))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--database must name one of: "
-                        + all.stream().map(Database::name).collect(Collectors.joining(", "))));
+        Catalog catalog = credentials.get().catalog();
+        List<Database> configured = catalog.configured();
+        return request.optional("database")
+                .or(() -> configured.size() == 1
+                        ? Optional.of(configured.getFirst().name())
+                        : Optional.empty())
+                .flatMap(catalog::find)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--database must name one of: " + UnknownName.firstNames(catalog.databases())));
     }
 
     /** The local replica of each group of the layout, in order; empty unless all exist and are serving. */

@@ -54,7 +54,7 @@ public interface Host {
     String memoryAdvice(Session session);
 
     /** MEMORY MALLOC-STATS: the allocator's statistics, as text. */
-    String allocatorStats();
+    String allocatorStats(Session session);
 
     /** The CPU time that the node's process has used since it started. */
     CpuTime cpuTime();
@@ -66,7 +66,7 @@ public interface Host {
     long lastSaveSeconds(Session session);
 
     /** CONFIG RESETSTAT. */
-    void resetCounters();
+    void resetCounters(Session session);
 
     /**
      * MERIDIAN DIGEST: for each group its name, applied index and hex digest, or an error if no digest is available.

@@ -105,7 +105,7 @@ public final class FakeHost implements Host, Clients {
     }
 
     @Override
-    public void resetCounters() {
+    public void resetCounters(Session session) {
         resets++;
     }
 
@@ -166,7 +166,7 @@ public final class FakeHost implements Host, Clients {
     }
 
     @Override
-    public String allocatorStats() {
+    public String allocatorStats(Session session) {
         return "heap: 1 byte";
     }
 

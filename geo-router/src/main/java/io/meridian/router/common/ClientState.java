@@ -170,6 +170,10 @@ public final class ClientState implements Session.Client {
         isBlocked = isOn;
     }
 
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
     /** Sets whether the client is in MONITOR mode. */
     public void monitor(boolean isOn) {
         isMonitor = isOn;
@@ -210,8 +214,8 @@ public final class ClientState implements Session.Client {
 
     /** Whether both clients use the same database. Safe for any thread. */
     public boolean sharesDatabaseWith(ClientState other) {
-        Optional<String> own = database();
-        return own.isPresent() && own.equals(other.database());
+        int own = databaseId;
+        return own != NO_DATABASE && own == other.databaseId;
     }
 
     @Override

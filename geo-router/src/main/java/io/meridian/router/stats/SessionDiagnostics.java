@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.stats;
 
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandDiagnostics;
 import io.meridian.engine.command.HotKeys;
 import io.meridian.engine.command.Spec;
+import io.meridian.metadata.Database;
 import io.meridian.router.common.ClientContext;
 import java.util.List;
 import java.util.Optional;
@@ -12,12 +14,21 @@ import java.util.function.BooleanSupplier;
 
 /**
  * One session's access to MONITOR, SLOWLOG, LATENCY and HOTKEYS, limited to its database. Confined to the event loop.
+ *
+ * <p>LATENCY covers the whole node, so it is empty for a created database.
  */
 public record SessionDiagnostics(ClientContext client, Counters counters, Monitors monitors, BooleanSupplier isInExec)
         implements CommandDiagnostics {
     /** Redis' error for any command that would outlive its EXEC. */
     private static final Reply.Failure IN_EXEC =
             new Reply.Failure("ERR MONITOR isn't allowed for DENY BLOCKING client");
+
+    private static final Reply.Failure NO_HOT_KEYS = new Reply.Failure(
+            "ERR HOTKEYS is not available for a created database, because it slows down all databases of the node");
+
+    private boolean seesNode() {
+        return !Database.isCreated(client.clientState().databaseId());
+    }
 
     @Override
     public Reply monitor() {
@@ -41,21 +52,24 @@ public record SessionDiagnostics(ClientContext client, Counters counters, Monito
 
     @Override
     public long latencyThresholdMillis() {
-        return counters.slowLog().eventMillis();
+        return seesNode() ? counters.slowLog().eventMillis() : 0;
     }
 
     @Override
     public List<LatencyEvents> latencyEvents() {
-        return counters.slowLog().events();
+        return seesNode() ? counters.slowLog().events() : List.of();
     }
 
     @Override
     public int resetLatencyEvents(List<String> kinds) {
-        return counters.slowLog().forgetEvents(kinds);
+        return seesNode() ? counters.slowLog().forgetEvents(kinds) : 0;
     }
 
     @Override
     public boolean startHotKeys(HotKeys.Options wanted) {
+        if (!seesNode()) {
+            throw new CommandException(NO_HOT_KEYS);
+        }
         return hotKeyLog()
                 .start(
                         client.clientState().databaseId(),
@@ -93,6 +107,6 @@ public record SessionDiagnostics(ClientContext client, Counters counters, Monito
 
     @Override
     public Optional<LatencyHistogram> histogramOf(Spec command) {
-        return counters.commandStats().timesOf(command);
+        return seesNode() ? counters.commandStats().timesOf(command) : Optional.empty();
     }
 }

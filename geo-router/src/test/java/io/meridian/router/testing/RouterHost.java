@@ -74,7 +74,7 @@ public final class RouterHost implements Host {
     }
 
     @Override
-    public void resetCounters() {
+    public void resetCounters(Session session) {
         // There is no INFO that would report them.
     }
 
@@ -89,7 +89,7 @@ public final class RouterHost implements Host {
     }
 
     @Override
-    public String allocatorStats() {
+    public String allocatorStats(Session session) {
         return "";
     }
 

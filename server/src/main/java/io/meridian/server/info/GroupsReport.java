@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Reports to clients on the local replicas, ordered by group name. */
 final class GroupsReport {
@@ -43,8 +44,9 @@ final class GroupsReport {
         return store.replicas().stream().mapToLong(Replica::appliedIndex).sum();
     }
 
-    private List<Replica> replicas() {
+    private List<Replica> replicas(Predicate<String> isShown) {
         return store.replicas().stream()
+                .filter(replica -> isShown.test(replica.group()))
                 .sorted(Comparator.comparing(Replica::group))
                 .toList();
     }
@@ -55,9 +57,9 @@ final class GroupsReport {
     }
 
     /** One status line per replica, for INFO's Meridian section. */
-    List<String> lines() {
+    List<String> lines(Predicate<String> isShown) {
         List<String> lines = new ArrayList<>();
-        for (Replica replica : replicas()) {
+        for (Replica replica : replicas(isShown)) {
             lines.add("group" + lines.size() + ":" + line(replica.status()));
         }
         return lines;
@@ -76,11 +78,11 @@ final class GroupsReport {
     }
 
     /** MERIDIAN DIGEST for one database or for all; see {@code Host.digests}. */
-    Response digests(OptionalInt database) {
+    Response digests(OptionalInt database, Predicate<String> isShown) {
         // The deadline starts now, not when the task runs; otherwise the waits of queued callers would add up.
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         return new Response.Later(CompletableFuture.supplyAsync(
-                () -> new Reply.Array(replicas().stream()
+                () -> new Reply.Array(replicas(isShown).stream()
                         .map(replica -> digest(replica, database, deadlineNanos))
                         .toList()),
                 digesting));

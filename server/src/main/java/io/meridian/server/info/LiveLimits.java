@@ -1,20 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.server.config.MemoryLimit;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Store;
 import io.meridian.store.memory.MemoryRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** The limits that CONFIG SET can change at run time; callers must not cache them. Thread-safe. */
+/**
+ * The limits that CONFIG SET and the catalog can change at run time; callers must not cache them. Thread-safe.
+ *
+ * <p>If the file has a single database, its memory rules are the node's, so there is only one limit to report and
+ * change. While there are managed databases they apply to it alone, or it could take away their memory.
+ */
 public final class LiveLimits {
+    private final MemoryRules ofFile;
+    private final OptionalInt onlyConfigured;
     private final long configuredMemoryBytes;
     private final long memoryBytesMax;
+    // The rules as CONFIG SET sees them. Guarded by the monitor.
+    private MemoryRules settable;
+    private final Map<Integer, MemoryRules.DatabaseRules> managed = new ConcurrentHashMap<>();
     private volatile MemoryRules memory;
     private volatile int connections;
     private volatile Consumer<MemoryRules> memoryListener = _ -> {};
@@ -25,38 +40,85 @@ public final class LiveLimits {
      * @param heapBytes the node's share of the heap
      */
     public LiveLimits(NodeConfig configured, long heapBytes) {
-        this.memory = memory(configured, heapBytes);
+        List<Database> databases = configured.databases().all();
+        Map<Integer, MemoryRules.DatabaseRules> own = new HashMap<>();
+        for (Database database : databases) {
+            if (database.maxMemory().isPresent() || database.maxMemoryPolicy().isPresent()) {
+                own.put(database.id(), rulesOf(database));
+            }
+        }
+        this.ofFile = new MemoryRules(
+                configured.limits().maxMemory().bytesOf(heapBytes),
+                configured.limits().maxMemoryPolicy(),
+                own);
+        this.onlyConfigured =
+                databases.size() == 1 ? OptionalInt.of(databases.getFirst().id()) : OptionalInt.empty();
+        this.settable = onlyConfigured.isEmpty()
+                ? ofFile
+                : new MemoryRules(
+                        ofFile.bytesMaxOf(onlyConfigured.getAsInt()),
+                        ofFile.policyOf(onlyConfigured.getAsInt()),
+                        Map.of());
+        this.memory = settable;
         this.configuredMemoryBytes = memory.bytesMax();
         this.memoryBytesMax = Math.max(configuredMemoryBytes, heapBytes / 100 * MemoryLimit.PERCENT_MAX);
         this.connections = configured.limits().connections();
     }
 
-    private static MemoryRules memory(NodeConfig configured, long heapBytes) {
-        long bytesMax = configured.limits().maxMemory().bytesOf(heapBytes);
-        Map<Integer, MemoryRules.DatabaseRules> own = new HashMap<>();
-        List<Database> databases = configured.databases().all();
-        for (Database database : databases) {
-            if (database.maxMemory().isPresent() || database.maxMemoryPolicy().isPresent()) {
-                own.put(database.id(), new MemoryRules.DatabaseRules(database.maxMemory(), database.maxMemoryPolicy()));
-            }
-        }
-        MemoryRules rules = new MemoryRules(bytesMax, configured.limits().maxMemoryPolicy(), own);
-        if (databases.size() > 1) {
-            return rules;
-        }
-        // With a single database, its rules become the node's, so there is only one limit to report and change.
-        int only = databases.getFirst().id();
-        return new MemoryRules(rules.bytesMaxOf(only), rules.policyOf(only), Map.of());
+    private static MemoryRules.DatabaseRules rulesOf(Database database) {
+        return new MemoryRules.DatabaseRules(database.maxMemory(), database.maxMemoryPolicy());
     }
 
-    /** The memory limits and eviction policies. */
+    /** Passes the memory rules of each managed database to the store. Call it before the catalog first changes. */
+    public void follow(Catalog catalog, Store store) {
+        catalog.onChange(change -> {
+            Optional<MemoryRules.DatabaseRules> rules =
+                    change.after().filter(Database::isManaged).map(LiveLimits::rulesOf);
+            rules.ifPresentOrElse(
+                    own -> store.databaseRules(change.id(), own), () -> store.removeDatabaseRules(change.id()));
+            managed(change.id(), rules);
+        });
+    }
+
+    /** Records the rules of a managed database; empty once it is removed. */
+    synchronized void managed(int database, Optional<MemoryRules.DatabaseRules> rules) {
+        boolean hadNone = managed.isEmpty();
+        managed.compute(database, (_, _) -> rules.orElse(null));
+        if (hadNone != managed.isEmpty()) {
+            changeMemory(UnaryOperator.identity());
+        }
+    }
+
+    /** Whether a database's limits come from its record. */
+    boolean isManaged(int database) {
+        return managed.containsKey(database);
+    }
+
+    /** The memory limits and eviction policies of the node and of its configured databases. */
     public MemoryRules memory() {
         return memory;
     }
 
+    /** The memory limit and eviction policy of any one database, as the rules of a node that has no other. */
+    MemoryRules memoryOf(int database) {
+        MemoryRules.DatabaseRules own = managed.get(database);
+        MemoryRules all =
+                own == null ? memory : new MemoryRules(memory.bytesMax(), memory.policy(), Map.of(database, own));
+        return new MemoryRules(all.bytesMaxOf(database), all.policyOf(database), Map.of());
+    }
+
     /** Changes the memory rules until the node stops. Synchronized, so that no update is lost. */
     synchronized void changeMemory(UnaryOperator<MemoryRules> change) {
-        memory = change.apply(memory);
+        settable = change.apply(settable);
+        memory = onlyConfigured.isEmpty() || managed.isEmpty()
+                ? settable
+                : new MemoryRules(
+                        Math.max(ofFile.bytesMax(), settable.bytesMax()),
+                        ofFile.policy(),
+                        Map.of(
+                                onlyConfigured.getAsInt(),
+                                new MemoryRules.DatabaseRules(
+                                        Optional.of(settable.bytesMax()), Optional.of(settable.policy()))));
         memoryListener.accept(memory);
     }
 

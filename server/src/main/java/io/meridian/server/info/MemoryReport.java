@@ -46,18 +46,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         lines.add("allocator_allocated:" + heap.getUsed());
         lines.add("allocator_active:" + heap.getCommitted());
         addLines(lines, "total_system_memory", systemBytes());
-        DatabaseReport.Scripts scripts = own.scripts();
-        // An interpreter exists only while its script runs.
-        addLines(lines, "used_memory_lua", 0);
-        lines.add("used_memory_vm_eval:0");
-        lines.add("used_memory_vm_functions:0");
-        addLines(lines, "used_memory_vm_total", 0);
-        lines.add("used_memory_scripts_eval:" + scripts.cachedBytes());
-        lines.add("number_of_cached_scripts:" + scripts.cached());
-        lines.add("number_of_functions:" + scripts.functions());
-        lines.add("number_of_libraries:" + scripts.libraries());
-        lines.add("used_memory_functions:" + scripts.libraryBytes());
-        addLines(lines, "used_memory_scripts", scripts.cachedBytes() + scripts.libraryBytes());
+        addScripts(lines, own.scripts());
         addLines(lines, "maxmemory", rules.bytesMax());
         lines.add("maxmemory_database:" + rules.bytesMaxOf(own.id()));
         lines.add("maxmemory_policy:" + rules.policyOf(own.id()).configName());
@@ -82,6 +71,20 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         return lines;
     }
 
+    static void addScripts(List<String> lines, DatabaseReport.Scripts scripts) {
+        // An interpreter exists only while its script runs.
+        addLines(lines, "used_memory_lua", 0);
+        lines.add("used_memory_vm_eval:0");
+        lines.add("used_memory_vm_functions:0");
+        addLines(lines, "used_memory_vm_total", 0);
+        lines.add("used_memory_scripts_eval:" + scripts.cachedBytes());
+        lines.add("number_of_cached_scripts:" + scripts.cached());
+        lines.add("number_of_functions:" + scripts.functions());
+        lines.add("number_of_libraries:" + scripts.libraries());
+        lines.add("used_memory_functions:" + scripts.libraryBytes());
+        addLines(lines, "used_memory_scripts", scripts.cachedBytes() + scripts.libraryBytes());
+    }
+
     private static void addExcess(List<String> lines, String name, long taken, long used) {
         lines.add(String.format(Locale.ROOT, "%s_ratio:%.2f", name, (double) taken / Math.max(1, used)));
         lines.add(name + "_bytes:" + (taken - used));
@@ -89,25 +92,33 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
 
     /** The reply to MEMORY STATS, with Redis' field names. */
     Reply stats(DatabaseReport database) {
-        long used = store.memoryBytes();
-        long peak = store.memoryBytesPeak();
-        long keys = database.size();
+        List<Reply> pairs = statsOf(
+                database,
+                store.memoryBytes(),
+                store.memoryBytesPeak(),
+                clients.get().memoryBytes());
         MemoryUsage heap = heap();
+        add(pairs, "allocator.allocated", heap.getUsed());
+        add(pairs, "allocator.active", heap.getCommitted());
+        add(pairs, "allocator.resident", Math.max(0, residentBytes()));
+        return new Reply.Pairs(pairs);
+    }
+
+    /** The names and values of MEMORY STATS, without those of the allocator. */
+    static List<Reply> statsOf(DatabaseReport database, long used, long peak, long clientBytes) {
+        long keys = database.size();
         List<Reply> pairs = new ArrayList<>();
         add(pairs, "peak.allocated", peak);
         add(pairs, "total.allocated", used);
         add(pairs, "startup.allocated", 0);
-        add(pairs, "clients.normal", clients.get().memoryBytes());
+        add(pairs, "clients.normal", clientBytes);
         add(pairs, "overhead.total", 0);
         add(pairs, "keys.count", keys);
         add(pairs, "keys.bytes-per-key", keys == 0 ? 0 : database.memoryBytes() / keys);
         add(pairs, "dataset.bytes", used);
         addReal(pairs, "dataset.percentage", 100.0);
         addReal(pairs, "peak.percentage", peak == 0 ? 100 : 100.0 * used / peak);
-        add(pairs, "allocator.allocated", heap.getUsed());
-        add(pairs, "allocator.active", heap.getCommitted());
-        add(pairs, "allocator.resident", Math.max(0, residentBytes()));
-        return new Reply.Pairs(pairs);
+        return pairs;
     }
 
     private static void add(List<Reply> pairs, String name, long value) {
@@ -169,7 +180,7 @@ record MemoryReport(Store store, Supplier<ClientStats> clients) {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     }
 
-    private static void addLines(List<String> lines, String name, long bytes) {
+    static void addLines(List<String> lines, String name, long bytes) {
         if (bytes >= 0) {
             lines.add(name + ":" + bytes);
             lines.add(name + "_human:" + readable(bytes));

@@ -10,6 +10,8 @@ import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Shard;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.ClientStats;
 import io.meridian.router.Router;
@@ -29,7 +31,7 @@ public final class NodeHost implements Host {
 
     private final Supplier<Router> router;
     private final Store store;
-    private final boolean hasOneDatabase;
+    private final TenantReport tenant;
     private final NodeSettings settings;
     private final MemoryReport memory;
     private final PersistenceReport persistence;
@@ -49,7 +51,7 @@ public final class NodeHost implements Host {
             Supplier<Topology> topology) {
         this.router = router;
         this.store = store;
-        this.hasOneDatabase = config.databases().all().size() == 1;
+        this.tenant = new TenantReport(router, limits);
         Supplier<ClientStats> figures = () -> router.get().sessions().stats();
         this.settings = new NodeSettings(
                 config, limits, counters.slowLog(), () -> router.get().sessions());
@@ -68,10 +70,26 @@ public final class NodeHost implements Host {
                         stats,
                         commands,
                         groups,
+                        tenant,
                         this::layoutOf,
                         caller -> router.get().subscriptionStats(caller)));
         this.region =
                 new RegionReport(config, store, topology, group -> router.get().leaderOf(group));
+    }
+
+    /** Forgets what clients have set for a database once it is removed. */
+    public void follow(Catalog catalog) {
+        catalog.onChange(change -> {
+            if (change.after().isEmpty()) {
+                settings.forget(change.id());
+                persistence.forget(change.id());
+                tenant.forget(change.id());
+            }
+        });
+    }
+
+    private static boolean isTenant(Session session) {
+        return Database.isCreated(session.client().databaseId());
     }
 
     /** Samples the counters for INFO's instantaneous rates; call it several times a second. */
@@ -132,9 +150,13 @@ public final class NodeHost implements Host {
     }
 
     @Override
-    public void resetCounters() {
-        stats.reset();
-        commands.reset();
+    public void resetCounters(Session session) {
+        if (isTenant(session)) {
+            tenant.reset(session.client().databaseId());
+        } else {
+            stats.reset();
+            commands.reset();
+        }
     }
 
     @Override
@@ -144,17 +166,19 @@ public final class NodeHost implements Host {
 
     @Override
     public Reply memoryStats(Session session) {
-        return memory.stats(DatabaseReport.of(session));
+        DatabaseReport own = DatabaseReport.of(session);
+        return isTenant(session) ? tenant.memoryStats(own) : memory.stats(own);
     }
 
     @Override
     public String memoryAdvice(Session session) {
-        return memory.advice(DatabaseReport.of(session));
+        DatabaseReport own = DatabaseReport.of(session);
+        return isTenant(session) ? tenant.memoryAdvice(own) : memory.advice(own);
     }
 
     @Override
-    public String allocatorStats() {
-        return MemoryReport.allocatorStats();
+    public String allocatorStats(Session session) {
+        return isTenant(session) ? "Stats not supported for the current allocator" : MemoryReport.allocatorStats();
     }
 
     @Override
@@ -164,8 +188,14 @@ public final class NodeHost implements Host {
 
     @Override
     public Response digests(int database) {
+        if (Database.isCreated(database)) {
+            return groups.digests(
+                    OptionalInt.of(database),
+                    router.get().layouts().now(database).groups()::contains);
+        }
         // With a single tenant, returns the whole-group digest that backups and verifications show.
-        return groups.digests(
-                hasOneDatabase || database == ALL_DATABASES ? OptionalInt.empty() : OptionalInt.of(database));
+        boolean isWholeGroup =
+                database == ALL_DATABASES || router.get().catalog().size() == 1;
+        return groups.digests(isWholeGroup ? OptionalInt.empty() : OptionalInt.of(database), _ -> true);
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.server.info;
 import io.meridian.engine.RedisVersion;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
 import io.meridian.router.SubscriptionStats;
 import io.meridian.server.config.NodeConfig;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Assembles INFO from its sections. */
 final class NodeReport {
@@ -29,8 +31,13 @@ final class NodeReport {
      *
      * @param isDefault whether INFO without arguments includes it
      * @param lines evaluated only on request: some take a lock or read files
+     * @param tenantLines the lines for the client of a created database, which say nothing about the others
      */
-    private record Section(String name, boolean isDefault, Function<Session, List<String>> lines) {
+    private record Section(
+            String name,
+            boolean isDefault,
+            Function<Session, List<String>> lines,
+            Function<Session, List<String>> tenantLines) {
         boolean isAmong(Set<String> wanted) {
             return wanted.contains(name.toLowerCase(Locale.ROOT))
                     || wanted.stream().anyMatch(ALL_WORDS::contains)
@@ -46,29 +53,41 @@ final class NodeReport {
             StatsReport stats,
             CommandsReport commands,
             GroupsReport groups,
+            TenantReport tenant,
             Function<Session, Layout> layouts,
             Function<Session, SubscriptionStats> listeners) {}
 
     NodeReport(NodeConfig config, Sources from) {
         this.config = config;
-        byDefault("Server", _ -> server());
-        byDefault("Clients", caller -> from.clients().lines(DatabaseReport.idOf(caller)));
-        byDefault("Memory", caller -> from.memory().lines(DatabaseReport.of(caller)));
-        byDefault("Persistence", caller -> from.persistence().lines(DatabaseReport.idOf(caller)));
-        byDefault("Stats", caller -> from.stats().lines(from.listeners().apply(caller)));
+        Function<Session, List<String>> none = _ -> List.of();
+        byDefault(
+                "Server",
+                _ -> server(),
+                _ -> server().stream().filter(line -> !isAboutMachine(line)).toList());
+        byDefault("Clients", caller -> from.clients().lines(DatabaseReport.idOf(caller)), from.tenant()::clients);
+        byDefault("Memory", caller -> from.memory().lines(DatabaseReport.of(caller)), from.tenant()::memory);
+        forAll("Persistence", caller -> from.persistence().lines(DatabaseReport.idOf(caller)));
+        byDefault("Stats", caller -> from.stats().lines(from.listeners().apply(caller)), from.tenant()::stats);
         // As in ROLE and HELLO, clients see a master, because every node accepts writes. The Meridian section shows the
         // leaders.
-        byDefault("Replication", _ -> replication(from.groups().appliedEntries()));
-        byDefault("CPU", _ -> CpuReport.now().lines());
-        byDefault("Modules", _ -> List.of());
+        byDefault("Replication", _ -> replication(from.groups().appliedEntries()), _ -> replication(1));
+        byDefault("CPU", _ -> CpuReport.now().lines(), none);
+        forAll("Modules", none);
         // Not in the default set, because it has a line per command.
-        sections.add(new Section("Commandstats", false, _ -> from.commands().commandStats()));
-        byDefault("Errorstats", _ -> from.commands().errorStats());
-        sections.add(new Section("Latencystats", false, _ -> from.commands().latencyStats()));
+        sections.add(new Section("Commandstats", false, _ -> from.commands().commandStats(), none));
+        byDefault("Errorstats", _ -> from.commands().errorStats(), none);
+        sections.add(new Section("Latencystats", false, _ -> from.commands().latencyStats(), none));
         // With 1, clients would avoid commands that Redis Cluster lacks; cluster-mode clients do not check this field.
-        byDefault("Cluster", _ -> List.of("cluster_enabled:0"));
-        byDefault("Keyspace", caller -> DatabaseReport.of(caller).lines());
-        byDefault("Meridian", caller -> meridian(from, caller));
+        forAll("Cluster", _ -> List.of("cluster_enabled:0"));
+        forAll("Keyspace", caller -> DatabaseReport.of(caller).lines());
+        byDefault(
+                "Meridian",
+                caller -> meridian(from, caller, _ -> true),
+                caller -> meridian(from, caller, from.layouts().apply(caller).groups()::contains));
+    }
+
+    private static boolean isAboutMachine(String line) {
+        return line.startsWith("os:") || line.startsWith("process_id:");
     }
 
     /** @param offset above 0 once there is data: clients ignore replicas that report 0 */
@@ -87,8 +106,14 @@ final class NodeReport {
                 "repl_backlog_histlen:0");
     }
 
-    private void byDefault(String name, Function<Session, List<String>> lines) {
-        sections.add(new Section(name, true, lines));
+    private void byDefault(
+            String name, Function<Session, List<String>> lines, Function<Session, List<String>> tenantLines) {
+        sections.add(new Section(name, true, lines, tenantLines));
+    }
+
+    /** Adds a default section that is the same for a created database. */
+    private void forAll(String name, Function<Session, List<String>> lines) {
+        byDefault(name, lines, lines);
     }
 
     /**
@@ -98,9 +123,10 @@ final class NodeReport {
      */
     Map<String, List<String>> sections(Session caller, Set<String> wanted) {
         Map<String, List<String>> result = new LinkedHashMap<>();
+        boolean isTenant = Database.isCreated(DatabaseReport.idOf(caller));
         for (Section section : sections) {
             if (section.isAmong(wanted)) {
-                result.put(section.name(), section.lines().apply(caller));
+                result.put(section.name(), (isTenant ? section.tenantLines() : section.lines()).apply(caller));
             }
         }
         return result;
@@ -130,7 +156,7 @@ final class NodeReport {
                 "io_threads_active:0");
     }
 
-    private List<String> meridian(Sources from, Session caller) {
+    private List<String> meridian(Sources from, Session caller, Predicate<String> isShownGroup) {
         List<String> lines = new ArrayList<>();
         lines.add("cluster:" + config.cluster());
         lines.add("region:" + config.region());
@@ -139,7 +165,7 @@ final class NodeReport {
             lines.add("database_groups:"
                     + String.join(",", from.layouts().apply(caller).groups()));
         }
-        lines.addAll(from.groups().lines());
+        lines.addAll(from.groups().lines(isShownGroup));
         return lines;
     }
 }

@@ -11,6 +11,7 @@ import io.meridian.engine.command.Session;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.value.StringValue;
+import io.meridian.metadata.Database;
 import io.meridian.router.Sessions;
 import io.meridian.router.stats.SlowLog;
 import io.meridian.server.config.NodeConfig;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -33,7 +35,8 @@ import java.util.function.Supplier;
  * The settings of CONFIG GET and CONFIG SET, by their Redis names. Thread-safe.
  *
  * <p>A node serves many tenants. A client's change therefore applies only to its own database, on this node, until the
- * node stops. A setting with wider effect can be changed only if the node has a single database.
+ * node stops. A setting with wider effect can be changed only if the file has a single database, and never by the
+ * client of a created one.
  */
 final class NodeSettings {
     private static final long MAX = Long.MAX_VALUE;
@@ -123,7 +126,9 @@ final class NodeSettings {
 
         @Override
         public String value(Session session) {
-            return overrides(session).getOrDefault(name, initial);
+            return overridesByDatabase
+                    .getOrDefault(session.client().databaseId(), Map.of())
+                    .getOrDefault(name, initial);
         }
 
         @Override
@@ -141,7 +146,7 @@ final class NodeSettings {
 
     /** A setting that applies to all clients of the node. */
     private record NodeWide(
-            boolean mayChange, Function<Session, Object> now, ValueSyntax syntax, Consumer<String> change)
+            IntPredicate mayChange, Function<Session, Object> now, ValueSyntax syntax, Consumer<String> change)
             implements Row {
         @Override
         public String value(Session session) {
@@ -154,7 +159,7 @@ final class NodeSettings {
             if (value.equals(value(session))) {
                 return () -> {};
             }
-            if (!mayChange) {
+            if (!mayChange.test(session.client().databaseId())) {
                 throw new IllegalArgumentException(
                         "it applies to all databases of this node, so the operator must set it in "
                                 + "the configuration");
@@ -163,25 +168,46 @@ final class NodeSettings {
         }
     }
 
+    /** A setting that a managed database has in its record. */
+    private record InRecord(LiveLimits limits, Row row) implements Row {
+        @Override
+        public String value(Session session) {
+            return row.value(session);
+        }
+
+        @Override
+        public Runnable change(Session session, String to) {
+            if (limits.isManaged(session.client().databaseId()) && !to.equalsIgnoreCase(value(session))) {
+                throw new IllegalArgumentException("this database's limits are changed through the management API");
+            }
+            return row.change(session, to);
+        }
+    }
+
     /** @param sessions the node's sessions, which exist by the time of the first request */
     NodeSettings(NodeConfig config, LiveLimits limits, SlowLog slow, Supplier<Sessions> sessions) {
-        boolean isAlone = config.databases().all().size() == 1;
+        IntPredicate isAlone = database -> config.databases().all().size() == 1 && !Database.isCreated(database);
         rows.put(
                 "maxmemory",
-                new NodeWide(
-                        isAlone,
-                        session -> limits.memory().bytesMaxOf(session.client().databaseId()),
-                        bytes(0, limits.memoryBytesMax()),
-                        bytes -> limits.memoryBytes(Long.parseLong(bytes))));
+                new InRecord(
+                        limits,
+                        new NodeWide(
+                                isAlone,
+                                session -> limits.memoryOf(session.client().databaseId())
+                                        .bytesMax(),
+                                bytes(0, limits.memoryBytesMax()),
+                                bytes -> limits.memoryBytes(Long.parseLong(bytes)))));
         rows.put(
                 "maxmemory-policy",
-                new NodeWide(
-                        isAlone,
-                        session -> limits.memory()
-                                .policyOf(session.client().databaseId())
-                                .configName(),
-                        oneOf(POLICIES),
-                        word -> limits.changeMemory(now -> now.withPolicy(EvictionPolicy.of(word)))));
+                new InRecord(
+                        limits,
+                        new NodeWide(
+                                isAlone,
+                                session -> limits.memoryOf(session.client().databaseId())
+                                        .policy()
+                                        .configName(),
+                                oneOf(POLICIES),
+                                word -> limits.changeMemory(now -> now.withPolicy(EvictionPolicy.of(word))))));
         rows.put(
                 "maxclients",
                 new NodeWide(
@@ -346,9 +372,15 @@ final class NodeSettings {
         rows.put(name, new Ignored(value.toString(), syntax));
     }
 
-    /** Adds a node-wide setting that any client may change, because it is harmless. */
+    /** Adds a node-wide setting of the diagnostics, which the clients of any configured database may change. */
     private void nodeWide(String name, Supplier<Object> now, ValueSyntax syntax, LongConsumer change) {
-        rows.put(name, new NodeWide(true, _ -> now.get(), syntax, value -> change.accept(Long.parseLong(value))));
+        rows.put(
+                name,
+                new NodeWide(
+                        database -> !Database.isCreated(database),
+                        _ -> now.get(),
+                        syntax,
+                        value -> change.accept(Long.parseLong(value))));
     }
 
     private void perDatabase(String name, String initial, ValueSyntax syntax) {
@@ -364,6 +396,11 @@ final class NodeSettings {
         return overridesByDatabase.computeIfAbsent(session.client().databaseId(), _ -> new ConcurrentHashMap<>());
     }
 
+    /** Forgets the settings of a database that was removed. */
+    void forget(int database) {
+        overridesByDatabase.remove(database);
+    }
+
     private Row row(String name) {
         return Objects.requireNonNull(rows.get(aliases.getOrDefault(name, name)), name);
     }
@@ -373,6 +410,10 @@ final class NodeSettings {
         Map<String, String> values = new TreeMap<>();
         rows.forEach((name, row) -> values.put(name, row.value(session)));
         aliases.keySet().forEach(name -> values.put(name, row(name).value(session)));
+        if (Database.isCreated(session.client().databaseId())) {
+            // The node's internal address.
+            values.remove("bind");
+        }
         return values;
     }
 

@@ -59,6 +59,11 @@ final class PersistenceReport {
         savePoints.merge(database, new SavePoint(1, 0, nowSeconds()), SavePoint::then);
     }
 
+    /** Forgets the save point of a database that was removed. */
+    void forget(int database) {
+        savePoints.remove(database);
+    }
+
     /** The time of a database's save point; initially the node's start time. */
     long lastSaveSeconds(int database) {
         return savePoints.getOrDefault(database, start).epochSeconds;

@@ -108,13 +108,18 @@ final class StatsReport {
     /** Includes the pub/sub and client tracking figures of the calling client's database. */
     List<String> lines(SubscriptionStats own) {
         List<String> lines = new ArrayList<>(lines());
-        lines.add("pubsub_channels:" + own.channels());
-        lines.add("pubsub_patterns:" + own.patterns());
-        lines.add("pubsubshard_channels:" + own.shardChannels());
-        lines.add("tracking_total_keys:" + own.trackedKeys());
-        lines.add("tracking_total_items:" + own.trackedItems());
-        lines.add("tracking_total_prefixes:" + own.trackedPrefixes());
+        lines.addAll(linesOf(own));
         return lines;
+    }
+
+    static List<String> linesOf(SubscriptionStats own) {
+        return List.of(
+                "pubsub_channels:" + own.channels(),
+                "pubsub_patterns:" + own.patterns(),
+                "pubsubshard_channels:" + own.shardChannels(),
+                "tracking_total_keys:" + own.trackedKeys(),
+                "tracking_total_items:" + own.trackedItems(),
+                "tracking_total_prefixes:" + own.trackedPrefixes());
     }
 
     List<String> lines() {

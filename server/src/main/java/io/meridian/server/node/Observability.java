@@ -6,14 +6,13 @@ import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.SeedCheck;
-import io.meridian.metadata.Database;
+import io.meridian.metadata.Catalog;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.trace.Tracer;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Store;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** The audit log, tracer and doctor, which outlive a restart of {@link Serving}. */
@@ -26,15 +25,21 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
     /** Registers the checks that every node has. */
     void addChecks(Serving serving, NodeConfig config, Optional<Certificates> certificates) {
         Store store = serving.store();
-        List<Database> databases = config.databases().all();
+        Catalog catalog = serving.router().catalog();
         doctor.check("the disk", () -> MachineChecks.disk(store));
         doctor.check("disk latency", () -> MachineChecks.syncs(store, config.data()));
         doctor.check("lost writes", () -> MachineChecks.setAside(config.data().resolve(NodeDirectory.STORE)));
         doctor.check("the clock", () -> MachineChecks.clock(store));
         doctor.check("the groups' clocks", () -> ClockOffsetCheck.findings(store));
-        doctor.check("memory", () -> MachineChecks.memory(store, databases));
+        doctor.check("memory", () -> MachineChecks.memory(store, catalog.databases()));
         doctor.check("clients", () -> LoadChecks.commands(serving.router()));
-        doctor.check("big keys", () -> LoadChecks.bigKeys(store, databases));
+        doctor.check(
+                "big keys",
+                () -> LoadChecks.bigKeys(
+                        store,
+                        catalog.databases().stream()
+                                .filter(database -> store.memoryBytes(database.id()) > 0)
+                                .toList()));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));

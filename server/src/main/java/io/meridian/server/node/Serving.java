@@ -210,6 +210,8 @@ public final class Serving implements AutoCloseable {
             Counters counters = new Counters(AllCommands.TABLE, observability.audit(), observability.tracer());
             NodeHost host = new NodeHost(config, store, limits, counters, this::router, metadata::topology);
             this.router = router(found.topology(), forward, blockedClients, longReads, host, counters);
+            limits.follow(router.catalog(), store);
+            host.follow(router.catalog());
             feedSender.set(router.feedSender());
             forwarded.nodeRequests(router.nodeRequests());
             opened((AutoCloseable) router::closeFeeds);

@@ -54,7 +54,7 @@ public final class MemoryCommands {
     }
 
     private static Reply allocatorStats(Session session) {
-        return text(session.host().allocatorStats());
+        return text(session.host().allocatorStats(session));
     }
 
     private static Reply text(String lines) {

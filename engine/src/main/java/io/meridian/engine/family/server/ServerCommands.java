@@ -181,7 +181,7 @@ public final class ServerCommands {
     }
 
     private static Reply resetCounters(Session session) {
-        session.host().resetCounters();
+        session.host().resetCounters(session);
         return Reply.OK;
     }
 

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.info;
+
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Session;
+import io.meridian.router.ClientStats;
+import io.meridian.router.Router;
+import io.meridian.router.SubscriptionStats;
+import io.meridian.router.stats.BlockedKeys;
+import io.meridian.router.stats.Traffic;
+import io.meridian.store.memory.MemoryRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * INFO and MEMORY for the client of a created database, as if that database were the whole server. The node's totals
+ * would reveal what the other tenants do, so a field that is not counted per database is left out. Thread-safe.
+ */
+final class TenantReport {
+    private final Supplier<Router> router;
+    private final LiveLimits limits;
+    // The totals at each database's last CONFIG RESETSTAT.
+    private final Map<Integer, Totals> baselines = new ConcurrentHashMap<>();
+
+    private record Totals(long commands, long inputBytes, long outputBytes, long refusals) {
+        static final Totals NONE = new Totals(0, 0, 0, 0);
+    }
+
+    TenantReport(Supplier<Router> router, LiveLimits limits) {
+        this.router = router;
+        this.limits = limits;
+    }
+
+    List<String> clients(Session caller) {
+        int database = caller.client().databaseId();
+        ClientStats now = router.get().sessions().stats(database);
+        BlockedKeys blocked = router.get().counters().blockedKeys();
+        int connectionsMax = router.get()
+                .catalog()
+                .find(database)
+                .flatMap(own -> own.quota().connections())
+                .orElse(Integer.MAX_VALUE);
+        return List.of(
+                "connected_clients:" + now.connected(),
+                "cluster_connections:0",
+                "maxclients:" + Math.min(connectionsMax, limits.connections()),
+                "client_recent_max_input_buffer:" + now.inputBytesMax(),
+                "client_recent_max_output_buffer:" + now.outputBytesMax(),
+                "blocked_clients:" + now.blocked(),
+                "tracking_clients:" + now.tracking(),
+                "pubsub_clients:" + now.subscribed(),
+                "watching_clients:" + now.watching(),
+                "clients_in_timeout_table:" + blocked.clientsWithTimeout(database),
+                "total_watched_keys:" + now.watchedKeys(),
+                "total_blocking_keys:" + blocked.keys(database),
+                "total_blocking_keys_on_nokey:" + blocked.keysUntilDeleted(database));
+    }
+
+    List<String> memory(Session caller) {
+        DatabaseReport own = DatabaseReport.of(caller);
+        MemoryRules rules = limits.memoryOf(own.id());
+        List<String> lines = new ArrayList<>();
+        // No peak is kept per database, but dashboards expect the field.
+        List.of("used_memory", "used_memory_peak")
+                .forEach(name -> MemoryReport.addLines(lines, name, own.memoryBytes()));
+        lines.add("used_memory_dataset:" + own.memoryBytes());
+        lines.add("used_memory_database:" + own.memoryBytes());
+        MemoryReport.addScripts(lines, own.scripts());
+        MemoryReport.addLines(lines, "maxmemory", rules.bytesMax());
+        lines.add("maxmemory_database:" + rules.bytesMax());
+        lines.add("maxmemory_policy:" + rules.policy().configName());
+        lines.add(
+                "mem_clients_normal:" + router.get().sessions().stats(own.id()).memoryBytes());
+        lines.add("mem_allocator:jvm");
+        return lines;
+    }
+
+    List<String> stats(Session caller) {
+        int database = caller.client().databaseId();
+        Totals now = totals(database);
+        Totals before = baselines.getOrDefault(database, Totals.NONE);
+        SubscriptionStats subscriptions = router.get().subscriptionStats(caller);
+        List<String> lines = new ArrayList<>(List.of(
+                "total_commands_processed:" + (now.commands - before.commands),
+                "total_net_input_bytes:" + (now.inputBytes - before.inputBytes),
+                "total_net_output_bytes:" + (now.outputBytes - before.outputBytes),
+                "rejected_commands:" + (now.refusals - before.refusals)));
+        lines.addAll(StatsReport.linesOf(subscriptions));
+        return lines;
+    }
+
+    private Totals totals(int database) {
+        Traffic.Sum sum = router.get().traffic(database);
+        return new Totals(
+                sum.readCommands() + sum.writeCommands() + sum.otherCommands(),
+                sum.readBytes(),
+                sum.writtenBytes(),
+                router.get().quotas().refusals(database));
+    }
+
+    /** CONFIG RESETSTAT. */
+    void reset(int database) {
+        baselines.put(database, totals(database));
+    }
+
+    /** Forgets a database that was removed. */
+    void forget(int database) {
+        baselines.remove(database);
+    }
+
+    /** The reply to MEMORY STATS. */
+    Reply memoryStats(DatabaseReport own) {
+        long used = own.memoryBytes();
+        long clientBytes = router.get().sessions().stats(own.id()).memoryBytes();
+        return new Reply.Pairs(MemoryReport.statsOf(own, used, used, clientBytes));
+    }
+
+    /** The reply to MEMORY DOCTOR. */
+    String memoryAdvice(DatabaseReport own) {
+        return MemoryReport.advice(limits.memoryOf(own.id()), own.id(), own.memoryBytes(), own.memoryBytes());
+    }
+}

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.info;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.UserRecord;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Rest;
+import io.meridian.server.testing.RunningCluster;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What the client of a created database can see and change of a node that it shares with others. */
+class CreatedDatabaseIT {
+    private static final String NODE = "us-1";
+    private static final AtomicInteger IDS = new AtomicInteger(70_000);
+
+    @RegisterExtension
+    static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.oneRegion(1));
+
+    private record Tenant(int id) {
+        static Tenant create() {
+            Tenant tenant = new Tenant(IDS.incrementAndGet());
+            tenant.update(_ -> {});
+            return tenant;
+        }
+
+        void update(Consumer<DatabaseRecord.Builder> change) {
+            DatabaseRecord.Builder record = DatabaseRecord.newBuilder()
+                    .setId(id)
+                    .setName(name())
+                    .setFirstGroup("us/0")
+                    .setRespConsistency("session")
+                    .setRestConsistency("eventual")
+                    .addUsers(UserRecord.newBuilder()
+                            .setName("default")
+                            .setTokenSha256(AccessToken.of(token()).sha256()));
+            change.accept(record);
+            catalog().put(Database.of(record.build()));
+        }
+
+        void delete() {
+            catalog().remove(id);
+        }
+
+        String name() {
+            return "db-" + id;
+        }
+
+        String token() {
+            return "mdb_" + id + "_" + "x".repeat(43);
+        }
+
+        Client client() {
+            return Client.open(name(), CLUSTER.get().resp(NODE), 2, "default", token());
+        }
+    }
+
+    private static Catalog catalog() {
+        return CLUSTER.get().node(NODE).router().catalog();
+    }
+
+    private static String field(Client client, String name) {
+        return client.run("INFO")
+                .lines()
+                .filter(line -> line.startsWith(name + ":"))
+                .findFirst()
+                .orElseThrow()
+                .substring(name.length() + 1);
+    }
+
+    @Test
+    void reportsCoverOnlyTheOwnDatabase() {
+        try (Client neighbour = CLUSTER.get().client(NODE);
+                Client own = Tenant.create().client()) {
+            neighbour.run("SETRANGE big 1000000 x");
+            neighbour.run("EVAL return(redis.error_reply('NEIGHBOUR')) 0");
+            own.run("SET k v");
+
+            assertThat(Long.parseLong(field(own, "used_memory"))).isBetween(1L, 100_000L);
+            assertThat(field(own, "connected_clients")).isEqualTo("1");
+            assertThat(Long.parseLong(field(own, "total_commands_processed"))).isBetween(1L, 9L);
+            assertThat(own.run("INFO everything"))
+                    .contains("redis_version:", "loading:0", "role:master", "db0:keys=1")
+                    .doesNotContain(
+                            "errorstat_",
+                            "cmdstat_",
+                            "used_cpu",
+                            "process_id",
+                            "used_memory_rss",
+                            "allocator_allocated");
+            assertThat(Long.parseLong(own.field("MEMORY STATS", "total.allocated")))
+                    .isLessThan(100_000);
+            assertThat(own.run("MEMORY MALLOC-STATS")).doesNotContain("committed");
+            assertThat(own.run("LATENCY HISTOGRAM")).doesNotContain("setrange");
+            assertThat(own.run("CLIENT LIST").lines()).hasSize(1);
+
+            assertThat(own.run("CONFIG RESETSTAT")).isEqualTo("OK");
+            assertThat(neighbour.run("INFO errorstats")).contains("errorstat_");
+        }
+    }
+
+    @Test
+    void nodeWideSettingsAreRefused() {
+        try (Client own = Tenant.create().client()) {
+            for (String line : List.of(
+                    "CONFIG SET maxmemory 2mb",
+                    "CONFIG SET maxmemory-policy allkeys-lru",
+                    "CONFIG SET maxclients 1",
+                    "CONFIG SET slowlog-max-len 0",
+                    "CONFIG SET slowlog-log-slower-than 0",
+                    "CONFIG SET latency-monitor-threshold 1",
+                    "HOTKEYS START METRICS 1 CPU")) {
+                assertThat(own.run(line)).as(line).contains("ERR");
+            }
+            assertThat(own.run("CONFIG SET notify-keyspace-events KEA")).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void memoryLimitOfTheOnlyConfiguredDatabaseLeavesCreatedOnesAlone() {
+        try (Client own = Tenant.create().client();
+                Client configured = CLUSTER.get().client(NODE)) {
+            assertThat(configured.run("CONFIG SET maxmemory 1mb")).isEqualTo("OK");
+            try {
+                configured.run("SETRANGE big 1100000 x");
+                assertThat(configured.run("SETRANGE more 1100000 x")).contains("OOM");
+                assertThat(own.run("SETRANGE big 2000000 x")).isEqualTo("2000001");
+                assertThat(own.run("SET k v")).isEqualTo("OK");
+            } finally {
+                configured.run("CONFIG SET maxmemory 0");
+            }
+        }
+    }
+
+    @Test
+    void memoryLimitAndPolicyApplyToOpenConnections() {
+        Tenant tenant = Tenant.create();
+        List<String> writes = IntStream.range(0, 30)
+                .mapToObj(i -> "SETRANGE k" + i + " 100000 x")
+                .toList();
+        try (Client own = tenant.client()) {
+            tenant.update(record -> record.getLimitsBuilder().setMemoryBytes(1 << 20));
+            assertThat(own.field("CONFIG GET maxmemory", "maxmemory")).isEqualTo("1048576");
+            assertThat(writes.stream().map(own::run).toList().getLast()).contains("OOM");
+
+            tenant.update(record ->
+                    record.setEvictionPolicy("allkeys-lru").getLimitsBuilder().setMemoryBytes(1 << 20));
+            assertThat(field(own, "maxmemory_policy")).isEqualTo("allkeys-lru");
+            assertThat(writes.stream().map(own::run).toList().getLast()).isEqualTo("100001");
+            assertThat(own.number("DBSIZE")).isLessThan(15);
+        }
+    }
+
+    @Test
+    void deletionEndsRespAndKeepAliveConnections() {
+        Tenant tenant = Tenant.create();
+        try (Client resp = tenant.client();
+                Rest rest = Rest.open(CLUSTER.get().restUrl(NODE), tenant.token())) {
+            assertThat(rest.send("[\"SET\",\"k\",\"v\"]").status()).isEqualTo(200);
+            assertThat(resp.run("GET k")).isEqualTo("v");
+
+            tenant.delete();
+
+            assertThatThrownBy(() -> resp.run("GET k")).isInstanceOf(RuntimeException.class);
+            try (Rest again = Rest.open(CLUSTER.get().restUrl(NODE), tenant.token())) {
+                assertThat(again.send("[\"GET\",\"k\"]").status()).isEqualTo(401);
+            }
+        }
+    }
+
+    @Test
+    void metricsHaveTheBusiestDatabasesAndASumOfTheRest() {
+        List<Tenant> tenants =
+                IntStream.range(0, 105).mapToObj(_ -> Tenant.create()).toList();
+        for (Tenant tenant : tenants) {
+            try (Client client = tenant.client()) {
+                client.pipeline(IntStream.range(0, tenant.equals(tenants.getLast()) ? 500 : 50)
+                        .mapToObj(_ -> "GET k")
+                        .toList());
+            }
+        }
+        try (Operator operator = new Operator(CLUSTER.get())) {
+            List<String> reads = operator.read(NODE, "metrics")
+                    .lines()
+                    .filter(line -> line.startsWith("meridian_database_commands_total") && line.contains("\"read\""))
+                    .toList();
+
+            assertThat(reads)
+                    .hasSize(102)
+                    .anyMatch(line -> line.contains("\"default\""))
+                    .anyMatch(line -> line.contains(tenants.getLast().name()) && line.endsWith(" 500.0"));
+            String others = reads.stream()
+                    .filter(line -> line.contains("\"_other\""))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(Double.parseDouble(others.split(" ", 2)[1])).isBetween(250.0, 310.0);
+        }
+    }
+}
