@@ -68,7 +68,7 @@ final class LocalCommands {
     /** Runs a local command; returns false for an EXEC that has to wait for buffer space. */
     boolean accept(Command.Local command, Args args, ReplySink replySink) {
         boolean isTransaction = transactions.isOpen() && Transactions.isExec(command);
-        if (isTransaction && !(writes.hasCapacity() && transactions.mayWait())) {
+        if (isTransaction && !(writes.hasCapacity(command.spec()) && transactions.mayWait())) {
             return false;
         }
         ReplySink sink = isTransaction ? transactions.audited(recorder.audit(), replySink) : replySink;

@@ -34,7 +34,13 @@ public final class LoopContext {
         this.traffic = node.traffic().newLoop();
         this.loop = new Loop(executor, node.context().nextOrigin());
         this.groups = new GroupAccess(
-                new ProposalBuffers(node.context(), loop, node.peers(), node.blockedClients(), node.counters()),
+                new ProposalBuffers(
+                        node.context(),
+                        loop,
+                        node.peers(),
+                        node.blockedClients(),
+                        node.counters(),
+                        node.longReads().budgets()),
                 new LeaderCalls(loop),
                 node.peers(),
                 node.longReads(),

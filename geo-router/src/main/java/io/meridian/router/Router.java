@@ -149,7 +149,7 @@ public final class Router {
         PubSubRegistry registry = new PubSubRegistry(namesBytes, interests);
         SubscriberReports reports =
                 new SubscriberReports(context, catalog, routeTable, layouts, peers, registry, reporterId);
-        Quotas quotas = new Quotas(context, catalog, layouts, longReads.budgets());
+        Quotas quotas = new Quotas(context, catalog, longReads.budgets());
         RemoteClients remoteClients = new RemoteClients(peers::call, context::otherNodes, environment);
         this.remotes = new RemoteReplicas(
                 context,
@@ -253,6 +253,7 @@ public final class Router {
         usersFromLeader.fetch();
         sessions.tick();
         metering.tick();
+        parts.quotas().timeBudgets().tick();
         nodeRequests.tick();
     }
 

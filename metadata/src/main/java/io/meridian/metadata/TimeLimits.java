@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.proto.LimitsRecord;
 import java.util.Optional;
 
 /**
  * How much time a database's commands may take.
  *
- * @param scriptSteps how many steps one script may run; empty for the engine's limit
- * @param creditMillisPerMinute how much of a node's time its slow commands may take; empty for no limit
+ * @param scriptSteps how many steps one script may run; empty for the default
+ * @param creditMillisPerMinute how much of a node's time its slow commands may take; 0 for no limit, and empty for the
+ * default
  */
 public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> creditMillisPerMinute) {
     public static final TimeLimits NONE = new TimeLimits(Optional.empty(), Optional.empty());
+
+    /** Upstash's allowance. */
+    private static final long CREATED_CREDIT_MILLIS = 10_000;
+
+    /** The credit of the database with this id in milliseconds per minute; 0 for no limit. */
+    public long creditMillisOf(int database) {
+        return creditMillisPerMinute.orElse(DatabaseIds.isCreated(database) ? CREATED_CREDIT_MILLIS : 0L);
+    }
 
     static TimeLimits of(LimitsRecord limits) {
         return new TimeLimits(

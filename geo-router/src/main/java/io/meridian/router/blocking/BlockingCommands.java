@@ -58,6 +58,8 @@ public final class BlockingCommands {
     private final SessionWaits waits;
     // The currently blocked command. Other clients' threads read it too.
     private volatile @Nullable BlockedCommand current;
+    // The database whose budget the current command holds.
+    private int database;
     private boolean hasClientClosed;
     // Removes the current command from the INFO counters.
     private Runnable uncount = () -> {};
@@ -100,9 +102,9 @@ public final class BlockingCommands {
         BlockedCommand started = create(command, args, blocking, sink);
         context.checkSizes(command.spec(), args);
 
-        if (!budget.add(blocking)) {
-            throw new CommandException("ERR too many blocked commands: the limit for all clients of this node is "
-                    + budget.bytesMax() + " bytes");
+        database = clientState.databaseId();
+        if (!budget.add(database, blocking)) {
+            throw new CommandException("ERR too many blocked commands: the limit " + budget.limitOf(database));
         }
         recorder.recordCommand(command, args, clientState.selected());
         order.deferred();
@@ -172,7 +174,7 @@ public final class BlockingCommands {
     /** Cleans up after the command was answered or its client disconnected. */
     void finished(BlockedCommand command) {
         current = null;
-        budget.remove(command.blocking);
+        budget.remove(database, command.blocking);
         clientState.blocked(false);
         counters.blocked(false);
         uncount.run();

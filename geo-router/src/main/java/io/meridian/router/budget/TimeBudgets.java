@@ -1,105 +1,284 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.budget;
 
+import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.TimeAccounts;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.TimeLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how long one database's slow commands hold a group's lock on this node while other databases write to that
- * group (ADR 0068). A database that is alone in its group is not limited. Safe for any thread.
+ * Limits how much time each database's commands take (ADR 0068, ADR 0079). Safe for any thread.
+ *
+ * <p>A database has a <em>share</em> of its group's time, which applies only while other databases write to the group,
+ * and may have <em>credits</em>, which always apply. With credits, all its writes and long reads are charged; without,
+ * only those of 1 ms or more. The leader charges the writes from all nodes, and reports the debt with its answers.
  */
 public final class TimeBudgets {
-    /** One database's slow commands may use one part in this many of the time. */
+    /** The result of {@link #window} for commands that are not paced. */
+    public static final int NO_WINDOW = Integer.MAX_VALUE;
+
+    /** The most commands that a database with credits may have in flight from one event loop: two full entries. */
+    static final int WINDOW_MAX = 2_048;
+
+    /** A database with credits is refused work that is already queued if it would have to wait longer than this. */
+    public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** A database without credits may use one part in this many of its group's time. */
     private static final int SHARE_DIVISOR = 4;
 
-    /** Faster commands are not charged. */
+    /**
+     * The same with credits. A follower applies a script after its leader, so its clients wait twice, and a quarter
+     * would
+     * halve their write rate.
+     */
+    private static final int CREDITS_SHARE_DIVISOR = 6;
+
+    /** All databases that fill their share get one part in this many together. */
+    private static final int TOTAL_SHARE_DIVISOR = 3;
+
+    /** A database without credits is not charged for faster commands. */
     private static final long SLOW_NANOS = 1_000_000;
 
-    /** The share of this much time may be used in one burst. */
-    private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Another database counts as idle if it has not written for this long although the lock was free. */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final RateLimiter LIMITER = new RateLimiter(BURST_NANOS, TimeUnit.MINUTES.toNanos(1));
-
     private final LongSupplier nanoClock;
-    // Contains only databases that have recently used part of their budget.
-    private final Map<Account, Debt> debts = new ConcurrentHashMap<>();
+    private volatile IntFunction<TimeLimits> limits = _ -> TimeLimits.NONE;
+    private final LongAdder chargedNanos = new LongAdder();
+    private final LongAdder refusals = new LongAdder();
 
-    /** A database in one of its groups. */
-    public record Account(String group, int database) {}
+    // Only databases that were charged recently. Changed under the monitor.
+    private final DatabaseMap<TimeAccount> accounts = new DatabaseMap<>();
+    private final List<TimeAccount> open = new ArrayList<>();
+    // By group, how many databases filled their share at the last tick.
+    private final Map<String, Integer> busyDatabases = new HashMap<>();
 
     /**
-     * @param repaidNanos when the budget is fully restored
-     * @param chargedNanos when the last slow command ended
-     * @param commands the ids of the commands that were slow when applied
+     * A database that had to wait within the last minute.
+     *
+     * @param usedNanos the time that its commands took on this node during the period
+     * @param periodNanos how long it has been busy
      */
-    private record Debt(long repaidNanos, long chargedNanos, Set<Integer> commands) {}
+    public record Throttled(int database, String group, long usedNanos, long periodNanos) {}
 
     /** @param nanoClock a monotonic clock */
     public TimeBudgets(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
-    /** Whether any database may have to wait; cheap enough for every command. */
-    public boolean isAnyInDebt() {
-        return !debts.isEmpty();
+    /** Takes each database's limits from the catalog from now on. */
+    public void follow(Catalog catalog) {
+        limitBy(database -> catalog.find(database).map(Database::time).orElse(TimeLimits.NONE));
     }
 
-    /** Charges a read that has just held the group's lock for the given time. */
-    public void charge(Replica replica, int database, long nanos) {
-        // Add the command's own time, during which the other databases could not write.
-        if (nanos < SLOW_NANOS || replica.nanosSinceOtherWrite(database) > nanos + IDLE_NANOS) {
-            return;
-        }
-        long now = nanoClock.getAsLong();
-        debts.values().removeIf(debt -> debt.repaidNanos - now < 0);
-        debts.compute(new Account(replica.group(), database), (_, before) -> {
-            // The command's own run time counts towards the repayment.
-            long start = now - nanos;
-            long repaid = LIMITER.charge(before == null ? start : before.repaidNanos, start, nanos * SHARE_DIVISOR);
-            return new Debt(
-                    LIMITER.capped(repaid, now), now, before == null ? ConcurrentHashMap.newKeySet() : before.commands);
-        });
+    void limitBy(IntFunction<TimeLimits> byDatabase) {
+        limits = byDatabase;
     }
 
-    /** Charges a command that ran on the group's leader. Later calls of the same command may have to wait. */
-    public void charge(Replica replica, int database, long nanos, Spec command) {
-        if (nanos >= SLOW_NANOS) {
-            charge(replica, database, nanos);
-            Debt debt = debts.get(new Account(replica.group(), database));
-            if (debt != null) {
-                debt.commands.add(command.id());
+    /** The step limit of one script of the database; 0 for the default. */
+    public long scriptSteps(int database) {
+        return limits.apply(database).scriptSteps().orElse(0L);
+    }
+
+    private long creditMillis(int database) {
+        return limits.apply(database).creditMillisOf(database);
+    }
+
+    /** The accounts for a batch that is submitted to this node's replica. */
+    public TimeAccounts accountsOf(Replica leader) {
+        return new TimeAccounts() {
+            @Override
+            public long scriptSteps(int database) {
+                return TimeBudgets.this.scriptSteps(database);
             }
+
+            @Override
+            public boolean isOverdrawn(int database) {
+                return hasCredits(database) && waitNanos(database) > WAIT_NANOS_MAX;
+            }
+
+            @Override
+            public @Nullable Debt charge(int database, Use use) {
+                long credit = creditMillis(database);
+                return credit > 0
+                        ? chargeAccount(leader, database, credit, use.nanos(), use.commands())
+                        : chargeAccount(leader, database, 0, use.slowNanos(), use.slowCommands());
+            }
+        };
+    }
+
+    /** Charges a long read that has just run on this node. */
+    public void charge(Replica replica, int database, long nanos) {
+        long credit = creditMillis(database);
+        if (credit > 0 || nanos >= SLOW_NANOS) {
+            var _ = chargeAccount(replica, database, credit, nanos, 0);
         }
+    }
+
+    /** @param writes the number of commands in a batch that took this time; 0 for a long read */
+    private TimeAccounts.@Nullable Debt chargeAccount(
+            Replica replica, int database, long creditMillis, long nanos, int writes) {
+        // Add the command's own time, during which the other databases could not write.
+        boolean hasNeighbour = nanos > 0 && replica.nanosSinceOtherWrite(database) <= nanos + TimeAccount.IDLE_NANOS;
+        if (!hasNeighbour && (creditMillis <= 0 || nanos <= 0)) {
+            return null;
+        }
+        chargedNanos.add(nanos);
+        long creditCost = creditMillis > 0 ? nanos * TimeUnit.MINUTES.toMillis(1) / creditMillis : 0;
+        synchronized (this) {
+            long now = nanoClock.getAsLong();
+            int divisor = Math.max(
+                    creditMillis > 0 ? CREDITS_SHARE_DIVISOR : SHARE_DIVISOR,
+                    TOTAL_SHARE_DIVISOR * busyDatabases.getOrDefault(replica.group(), 0));
+            TimeAccount account = open(database, now - nanos);
+            account.hasCredits = creditMillis > 0;
+            account.replica = replica;
+            account.charge(nanos, hasNeighbour ? nanos * divisor : 0, creditCost, now);
+            long meanNanos = nanos / Math.max(1, writes);
+            if (writes > 0) {
+                account.observe(meanNanos);
+            }
+            var _ = account.update(now);
+            return new TimeAccounts.Debt(database, meanNanos, account.shareNanos(now), account.creditNanos(now));
+        }
+    }
+
+    private TimeAccount open(int database, long sinceNanos) {
+        TimeAccount account = accounts.get(database);
+        if (account == null) {
+            account = new TimeAccount(database, sinceNanos);
+            accounts.put(database, account);
+            open.add(account);
+        }
+        return account;
+    }
+
+    /**
+     * Adopts a debt that another node has reported as the leader.
+     *
+     * @param own this node's replica of that group, if it has one
+     */
+    public synchronized void adopt(TimeAccounts.Debt debt, @Nullable Replica own) {
+        long now = nanoClock.getAsLong();
+        TimeAccount account = open(debt.database(), now);
+        account.hasCredits = creditMillis(debt.database()) > 0;
+        account.replica = own;
+        account.raiseTo(debt.shareNanos(), debt.creditNanos(), now);
+        account.observe(debt.commandNanos());
+        var _ = account.update(now);
+    }
+
+    /** Records how long a command took on the leader. If it was slow, later calls of it may have to wait. */
+    public void ran(int database, Spec command, long nanos) {
+        TimeAccount account = accounts.get(database);
+        if (account != null && nanos >= SLOW_NANOS) {
+            account.slowCommands.add(command.id());
+        }
+    }
+
+    /** Whether a database that was charged recently has credits. */
+    public boolean hasCredits(int database) {
+        TimeAccount account = accounts.get(database);
+        return account != null && account.hasCredits;
+    }
+
+    /** Whether a database has used much of a budget's burst. */
+    public boolean isBusy(int database) {
+        TimeAccount account = accounts.get(database);
+        return account != null && account.window != NO_WINDOW;
     }
 
     /** An upper bound on how long the database's next long read must wait; 0 if it need not. */
-    public long waitNanos(Replica replica, int database) {
-        Account account = new Account(replica.group(), database);
-        Debt debt = debts.get(account);
-        if (debt == null) {
+    public long waitNanos(int database) {
+        TimeAccount account = accounts.get(database);
+        if (account == null || !account.mayHaveToWait) {
             return 0;
         }
-        long now = nanoClock.getAsLong();
-        boolean isAlone = now - debt.chargedNanos > IDLE_NANOS && replica.nanosSinceOtherWrite(database) > IDLE_NANOS;
-        if (isAlone || debt.repaidNanos - now < 0) {
-            debts.remove(account, debt);
-            return 0;
+        synchronized (this) {
+            return account.update(nanoClock.getAsLong());
         }
-        return LIMITER.waitNanos(debt.repaidNanos, now);
     }
 
-    /** The wait for a command that goes to the leader. Only commands that were slow there have to wait. */
-    public long waitNanos(Replica replica, int database, Spec command) {
-        long nanos = waitNanos(replica, database);
-        Debt debt = debts.get(new Account(replica.group(), database));
-        return debt != null && debt.commands.contains(command.id()) ? nanos : 0;
+    /**
+     * The wait for a command: for those that were slow on the leader, and with credits for all writes. Usually
+     * lock-free.
+     */
+    public long waitNanos(int database, Spec command) {
+        TimeAccount account = accounts.get(database);
+        boolean mustWait = account != null
+                && account.mayHaveToWait
+                && ((account.hasCredits && command.has(Flag.WRITE)) || account.slowCommands.contains(command.id()));
+        return mustWait ? waitNanos(database) : 0;
+    }
+
+    /**
+     * How many of a database's paced commands may be in flight from one event loop; {@link #NO_WINDOW} if this command
+     * is
+     * not paced. Otherwise all clients that waited for a debt would be admitted together. Lock-free.
+     */
+    public int window(int database, Spec command) {
+        TimeAccount account = accounts.get(database);
+        if (DatabaseIds.isCreated(database) || (account != null && account.hasCredits)) {
+            return account == null ? WINDOW_MAX : Math.min(WINDOW_MAX, account.window);
+        }
+        int window = account == null ? NO_WINDOW : account.window;
+        return window != NO_WINDOW && account != null && account.slowCommands.contains(command.id())
+                ? window
+                : NO_WINDOW;
+    }
+
+    /** Updates the accounts, and drops the settled ones. Call about once a second. */
+    public synchronized void tick() {
+        long now = nanoClock.getAsLong();
+        busyDatabases.clear();
+        for (TimeAccount account : open) {
+            account.hasCredits = creditMillis(account.database) > 0;
+            var _ = account.update(now);
+            if (account.isSettled(now)) {
+                var _ = accounts.remove(account.database);
+            } else if (account.replica != null && account.fillsShare(now)) {
+                busyDatabases.merge(account.replica.group(), 1, Integer::sum);
+            }
+        }
+        open.removeIf(account -> accounts.get(account.database) == null);
+    }
+
+    /** The databases that took time on this node and had to wait within the last minute. */
+    public synchronized List<Throttled> throttled() {
+        long now = nanoClock.getAsLong();
+        List<Throttled> all = new ArrayList<>();
+        for (TimeAccount account : open) {
+            if (account.replica != null && account.usedNanos > 0 && account.wasThrottledRecently(now)) {
+                all.add(new Throttled(
+                        account.database, account.replica.group(), account.usedNanos, now - account.sinceNanos));
+            }
+        }
+        return all;
+    }
+
+    /** Counts a command that was refused for lack of time. */
+    public void refused() {
+        refusals.increment();
+    }
+
+    /** How many commands of this node's clients were refused for lack of time. */
+    public long refusals() {
+        return refusals.sum();
+    }
+
+    /** The time that this node has charged to all databases. */
+    public long chargedNanos() {
+        return chargedNanos.sum();
     }
 }

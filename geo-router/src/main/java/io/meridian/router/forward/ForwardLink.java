@@ -120,6 +120,10 @@ final class ForwardLink {
             if (!times.isEmpty()) {
                 completion.timed(times);
             }
+            if (answer.getDebtsCount() > 0) {
+                completion.charged(
+                        answer.getDebtsList().stream().map(Wire::debt).toList());
+            }
             if (answer.hasStages()) {
                 completion.staged(Wire.stages(answer.getStages()));
             }

@@ -19,6 +19,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.metadata.Consistency;
 import io.meridian.proto.Answer;
@@ -163,9 +164,11 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             batch.timesAll(request.getTimesAll());
             batch.traced(request.getTraced());
             batch.epoch(request.getEpoch());
+            batch.accounts(longReads.budgets().accountsOf(replica));
             replica.submit(batch, new CommandBatch.Completion() {
                 // Written on the thread that then delivers the replies.
                 private List<CommandBatch.ItemTime> times = List.of();
+                private List<TimeAccounts.Debt> debts = List.of();
                 private CommandBatch.@Nullable Stages stages;
 
                 @Override
@@ -179,12 +182,18 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 }
 
                 @Override
+                public void charged(List<TimeAccounts.Debt> some) {
+                    debts = some;
+                }
+
+                @Override
                 public void applied(Reply[] all, long incarnation, long index, boolean isDuplicate) {
                     Answer.Builder answer = Wire.answer(batch.items(), all, replyBytesMax, answers.availableBytes())
                             .setIncarnation(incarnation)
                             .setIndex(index)
                             .setAppliedBefore(isDuplicate)
                             .addAllTimes(Wire.times(times));
+                    debts.forEach(debt -> answer.addDebts(Wire.debt(debt)));
                     if (stages != null) {
                         answer.setStages(Wire.stages(stages));
                     }

@@ -8,6 +8,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
@@ -15,12 +16,14 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.proto.Answer;
 import io.meridian.proto.BatchRequest;
 import io.meridian.proto.Failure;
 import io.meridian.proto.ItemTime;
 import io.meridian.proto.PiggybackedRead;
 import io.meridian.proto.Stages;
+import io.meridian.proto.TimeDebt;
 import java.util.List;
 
 /** Converts between the router's values and forwarded messages. */
@@ -193,6 +196,24 @@ final class Wire {
                     return new CommandBatch.ItemTime(time.getPlace(), time.getNanos(), time.getSample());
                 })
                 .toList();
+    }
+
+    static TimeDebt debt(TimeAccounts.Debt debt) {
+        return TimeDebt.newBuilder()
+                .setDatabase(debt.database())
+                .setCommandNanos(debt.commandNanos())
+                .setShareNanos(debt.shareNanos())
+                .setCreditNanos(debt.creditNanos())
+                .build();
+    }
+
+    /** Throws CorruptBytesException for an id that no database can have. */
+    static TimeAccounts.Debt debt(TimeDebt debt) {
+        if (debt.getDatabase() < 0 || debt.getDatabase() >= DatabaseMap.IDS_MAX) {
+            throw new CorruptBytesException("the debt of database " + debt.getDatabase());
+        }
+        return new TimeAccounts.Debt(
+                debt.getDatabase(), debt.getCommandNanos(), debt.getShareNanos(), debt.getCreditNanos());
     }
 
     static Stages stages(CommandBatch.Stages stages) {

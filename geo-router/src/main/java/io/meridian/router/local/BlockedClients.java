@@ -243,7 +243,7 @@ public final class BlockedClients {
                 completion.woken(Cause.AT_ONCE);
                 return;
             }
-            if (!budget.add(request.blocking())) {
+            if (!budget.add(request.database(), request.blocking())) {
                 // A client that cannot be queued keeps polling, and may pop whatever is there at that moment.
                 if (waiter.names.stream().anyMatch(name -> available(name, waiter, false) > 0)) {
                     completion.woken(Cause.AT_ONCE);
@@ -381,7 +381,7 @@ public final class BlockedClients {
         private void releaseBudget(Waiter waiter) {
             if (waiter.isCounted) {
                 waiter.isCounted = false;
-                budget.remove(waiter.request.blocking());
+                budget.remove(waiter.request.database(), waiter.request.blocking());
             }
         }
 

@@ -1,24 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.Blocking;
+import io.meridian.router.budget.SharedBudget;
 
 /** The heap budget for blocked commands and the keys that they wait for. Safe for any thread. */
 public final class BlockingBudget {
     /** The estimated heap size of a key's watch and queue, excluding the key itself. */
     private static final int KEY_BYTES = 800;
 
-    private final ByteBudget heap;
+    private final SharedBudget heap;
 
     /** @param bytesMax the budget for all blocked commands together */
     public BlockingBudget(long bytesMax) {
-        this.heap = new ByteBudget(bytesMax);
+        this.heap = new SharedBudget(bytesMax);
     }
 
-    public long bytesMax() {
-        return heap.bytesMax();
+    /** See {@link SharedBudget#limitOf}. */
+    public String limitOf(int database) {
+        return heap.limitOf(database);
     }
 
     boolean isAny() {
@@ -26,13 +27,13 @@ public final class BlockingBudget {
     }
 
     /** Acquires budget for a command; returns false, and acquires nothing, if too little is left. */
-    public boolean add(Blocking command) {
-        return heap.tryAcquire(bytesOf(command));
+    public boolean add(int database, Blocking command) {
+        return heap.tryAcquire(database, bytesOf(command));
     }
 
     /** Releases a command's budget. Must be called exactly once for each successful {@link #add}. */
-    public void remove(Blocking command) {
-        heap.release(bytesOf(command));
+    public void remove(int database, Blocking command) {
+        heap.release(database, bytesOf(command));
     }
 
     private static long bytesOf(Blocking command) {

@@ -5,6 +5,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.LockPause;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Consistency;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -88,17 +90,18 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
             complete(completion, firstTry.reply, firstTry.shown, firstTry.nanos);
         } else if (completion.shouldContinue()) {
             try {
-                longReadExecutor(completion).execute(() -> readLong(level, completionExecutor, completion));
+                Query charged = charged();
+                longReadExecutor(completion).execute(() -> readLong(charged, level, completionExecutor, completion));
             } catch (RejectedExecutionException _) {
                 completion.failed("too many long queries are queued");
             }
         }
     }
 
-    private void readLong(Consistency level, Executor completionExecutor, Completion completion) {
+    private void readLong(Query charged, Consistency level, Executor completionExecutor, Completion completion) {
         long applied = replica.appliedIndex();
         CheckedQuery checked = CheckedQuery.timed(longReads.environment());
-        Reply reply = checked.run(replica, database, number, this::runLong, level);
+        Reply reply = checked.run(replica, database, number, charged, level);
         Replica.ReadPosition shown = replica.readPosition(database, applied, checked.stalenessMillis());
         completionExecutor.execute(() -> complete(completion, reply, shown, checked.nanos()));
     }
@@ -124,7 +127,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
                 completion.done(reply, shown, checked.nanos());
             } else if (completion.shouldContinue()) {
                 readNewest(
-                        checked.wrap(this::runLong, false),
+                        checked.wrap(charged(), false),
                         longReadExecutor(completion),
                         completion,
                         (later, seen) ->
@@ -162,17 +165,24 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
         });
     }
 
+    /** The query as it is queued for a long-read thread now. */
+    private Query charged() {
+        long queuedNanos = longReads.environment().nanos();
+        return keys -> longReads.isOverdue(database, queuedNanos) ? ScriptBudget.EXHAUSTED : runLong(keys);
+    }
+
     /** Runs a long query and charges its time. An Error becomes the reply, so that the client is always answered. */
     private Reply runLong(KeyspaceView keys) {
+        keys.scriptWork().limit(database, longReads.budgets().scriptSteps(database));
         long startNanos = longReads.environment().stopwatchNanos();
         try {
             return query.on(keys);
         } catch (Error broken) {
             return Reply.Failure.internalError(broken);
         } finally {
-            longReads
-                    .budgets()
-                    .charge(replica, database, longReads.environment().stopwatchNanos() - startNanos);
+            LockPause pause = keys.pause();
+            long nanos = longReads.environment().stopwatchNanos() - startNanos;
+            longReads.budgets().charge(replica, database, nanos - (pause == null ? 0 : pause.nanos()));
         }
     }
 }

@@ -3,10 +3,11 @@ package io.meridian.router.local;
 
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.budget.TimeBudgets;
-import io.meridian.router.budget.TimeBudgets.Account;
 import io.meridian.router.common.Environment;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * {@link LocalRead} submits them.
  *
  * <p>The pool is small, because it competes with other clients for CPU. Idle threads exit, so it needs no closing.
- * Databases are served round-robin, and one that has used up its {@linkplain TimeBudgets time budget} waits.
+ * Databases are served round-robin, and one that has used up its {@linkplain TimeBudgets time budget} waits. One that
+ * is close to that gets a single thread, so that the other stays free for its neighbours.
  */
 public final class LongReads {
     private static final Logger LOG = LoggerFactory.getLogger(LongReads.class);
@@ -54,11 +56,14 @@ public final class LongReads {
     private final Environment environment;
     private final TimeBudgets budgets;
     // The non-empty queues, in round-robin order. Guarded by the monitor, as are the counts.
-    private final SequencedMap<Account, QueryQueue> queues = new LinkedHashMap<>();
+    private final SequencedMap<Account, Queue<Queued>> queues = new LinkedHashMap<>();
     private int workers;
-    private int running;
+    // The database of each running query.
+    private final List<Integer> running = new ArrayList<>();
 
-    private record QueryQueue(Replica replica, Queue<Runnable> queries) {}
+    private record Account(String group, int database) {}
+
+    private record Queued(int database, Runnable query, long sinceNanos) {}
 
     public LongReads() {
         this(Environment.SYSTEM);
@@ -87,13 +92,11 @@ public final class LongReads {
     }
 
     private synchronized void add(Replica replica, int database, Runnable query) {
-        Queue<Runnable> queries = queues.computeIfAbsent(
-                        new Account(replica.group(), database), _ -> new QueryQueue(replica, new ArrayDeque<>()))
-                .queries();
-        if (queries.size() >= WAITING_MAX + THREADS - running) {
+        Queue<Queued> queries = queues.computeIfAbsent(new Account(replica.group(), database), _ -> new ArrayDeque<>());
+        if (queries.size() >= WAITING_MAX + THREADS - running.size()) {
             throw new RejectedExecutionException("too many long queries are queued");
         }
-        queries.add(query);
+        queries.add(new Queued(database, query, environment.nanos()));
         notifyAll();
         if (workers < THREADS) {
             threads.execute(this::work);
@@ -102,37 +105,48 @@ public final class LongReads {
     }
 
     private void work() {
-        for (Runnable query = next(); query != null; query = next()) {
+        for (Queued queued = next(); queued != null; queued = next()) {
             try {
-                query.run();
+                queued.query.run();
             } catch (RuntimeException | Error failed) {
                 LOG.error("a long query failed", failed);
             }
-            finished();
+            finished(queued);
         }
     }
 
-    private synchronized void finished() {
-        running--;
+    private synchronized void finished(Queued queued) {
+        running.remove(Integer.valueOf(queued.database));
+    }
+
+    /** Whether a query that was queued at this time must be refused, because its database is still in debt. */
+    boolean isOverdue(int database, long sinceNanos) {
+        return budgets.hasCredits(database)
+                && environment.nanos() - sinceNanos > TimeBudgets.WAIT_NANOS_MAX
+                && budgets.waitNanos(database) > 0;
+    }
+
+    private boolean isDue(Queued queued) {
+        return budgets.waitNanos(queued.database) == 0
+                ? !(budgets.isBusy(queued.database) && running.contains(queued.database))
+                : isOverdue(queued.database, queued.sinceNanos);
     }
 
     /** Waits for the next query that may run. Returns null if all queues are empty, which ends the worker. */
-    private synchronized @Nullable Runnable next() {
+    private synchronized @Nullable Queued next() {
         while (!queues.isEmpty()) {
             Optional<Account> due = queues.entrySet().stream()
-                    .filter(queue -> budgets.waitNanos(
-                                    queue.getValue().replica(), queue.getKey().database())
-                            == 0)
+                    .filter(queue -> isDue(queue.getValue().element()))
                     .map(Map.Entry::getKey)
                     .findFirst();
             if (due.isPresent()) {
-                QueryQueue queue = Objects.requireNonNull(queues.remove(due.get()));
-                Runnable query = queue.queries().remove();
-                if (!queue.queries().isEmpty()) {
+                Queue<Queued> queue = Objects.requireNonNull(queues.remove(due.get()));
+                Queued queued = queue.remove();
+                if (!queue.isEmpty()) {
                     queues.putLast(due.get(), queue);
                 }
-                running++;
-                return query;
+                running.add(queued.database);
+                return queued;
             }
             try {
                 wait(CHECK_MILLIS);

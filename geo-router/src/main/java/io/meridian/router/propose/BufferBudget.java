@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.propose;
 
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of one event loop's unanswered commands to one group. There is one budget for commands in batches,
  * and one for pending reads, which pile up while the group has no leader. Confined to the event loop.
+ *
+ * <p>It also keeps the leader's queue fair. Batches mix databases and must stay in order, so the leader cannot reorder
+ * them. Instead a database's sessions wait here while it has its {@linkplain TimeBudgets#window window} in flight, and
+ * a
+ * database that has little in flight is admitted even if another has filled the budget.
  */
 public final class BufferBudget {
     /**
@@ -18,38 +27,129 @@ public final class BufferBudget {
 
     private static final int COMMANDS_MAX = 65_536;
 
+    /** A database that holds less than the limits divided by this is admitted up to twice the limits. */
+    private static final int RESERVED_DIVISOR = 64;
+
+    /** The bytes that a database may have in flight within its window. */
+    private static final long WINDOW_BYTES = 1 << 20;
+
     private final Set<Backpressure> waitingSessions = new LinkedHashSet<>();
     private long bytes;
     private int commands;
 
-    /** Whether another command may be accepted. If not, the session is resumed when there is space. */
-    public boolean admits(Backpressure session) {
-        if (bytes > BYTES_MAX || commands >= COMMANDS_MAX) {
+    // Only databases with unanswered commands. Consecutive commands usually have the same one.
+    private final Map<Integer, Share> shares = new HashMap<>();
+    private @Nullable Share last;
+
+    /** What one database holds. */
+    private static final class Share {
+        final int database;
+        long bytes;
+        int commands;
+        int paced;
+        // The sessions that wait for its window, and the window when the last of them began to.
+        @Nullable
+        Set<Backpressure> waiting;
+
+        int window;
+
+        Share(int database) {
+            this.database = database;
+        }
+    }
+
+    private @Nullable Share find(int database) {
+        if (last == null || last.database != database) {
+            last = shares.get(database);
+        }
+        return last;
+    }
+
+    /**
+     * Whether another command may be accepted. If not, the session is resumed when there is space.
+     *
+     * @param window see {@link TimeBudgets#window}
+     */
+    public boolean admits(Backpressure session, int database, int window) {
+        Share share = find(database);
+        if (share != null && window != TimeBudgets.NO_WINDOW && isFull(share, window, WINDOW_BYTES)) {
+            if (share.waiting == null) {
+                share.waiting = new LinkedHashSet<>();
+            }
+            share.waiting.add(session);
+            share.window = window;
+            return false;
+        }
+        boolean isSmall = share == null
+                || (share.bytes <= BYTES_MAX / RESERVED_DIVISOR && share.commands < COMMANDS_MAX / RESERVED_DIVISOR);
+        int factor = isSmall ? 2 : 1;
+        if (bytes > factor * BYTES_MAX || commands >= factor * COMMANDS_MAX) {
             waitingSessions.add(session);
             return false;
         }
         return true;
     }
 
-    /** Counts an accepted command and its bytes. */
-    public void acquire(long size) {
+    private static boolean isFull(Share share, int window, long bytesMax) {
+        return share.paced >= window || (share.paced > 0 && share.bytes > bytesMax);
+    }
+
+    /**
+     * Counts an accepted command and its bytes.
+     *
+     * @param isPaced whether it counts towards its database's window
+     */
+    public void acquire(int database, long size, boolean isPaced) {
+        Share share = find(database);
+        if (share == null) {
+            share = new Share(database);
+            shares.put(database, share);
+            last = share;
+        }
+        share.bytes += size;
+        share.commands++;
+        share.paced += isPaced ? 1 : 0;
         bytes += size;
         commands++;
     }
 
-    /** Releases the budget of answered commands. */
-    public void release(int answered, long size) {
+    /** Releases the budget of one database's answered commands, of which some were paced. */
+    public void release(int database, int answered, int paced, long size) {
         commands -= answered;
         bytes -= size;
+        Share share = find(database);
+        if (share != null) {
+            share.bytes -= size;
+            share.commands -= answered;
+            share.paced -= paced;
+            if (share.commands == 0) {
+                shares.remove(database);
+                last = null;
+            }
+            if (share.waiting != null && !isFull(share, share.window / 2 + 1, WINDOW_BYTES / 2)) {
+                resume(share.waiting);
+            }
+        }
         // Wait until half is free, or every answer would wake all sessions to compete for one slot.
-        if (!waitingSessions.isEmpty() && bytes <= BYTES_MAX / 2 && commands <= COMMANDS_MAX / 2) {
-            List<Backpressure> waiting = List.copyOf(waitingSessions);
-            waitingSessions.clear();
+        if (bytes <= BYTES_MAX / 2 && commands <= COMMANDS_MAX / 2) {
+            resume(waitingSessions);
+        }
+    }
+
+    private static void resume(Set<Backpressure> sessions) {
+        if (!sessions.isEmpty()) {
+            List<Backpressure> waiting = List.copyOf(sessions);
+            sessions.clear();
             waiting.forEach(Backpressure::release);
         }
     }
 
     void forget(Backpressure session) {
         waitingSessions.remove(session);
+        for (Share share : shares.values()) {
+            if (share.waiting != null) {
+                share.waiting.remove(session);
+            }
+        }
     }
 }

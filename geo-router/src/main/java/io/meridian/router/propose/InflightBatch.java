@@ -3,14 +3,18 @@ package io.meridian.router.propose;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.router.common.RedactedArgs;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.stats.SessionTraces;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A batch in a proposal buffer, with the clients that wait for its replies. */
@@ -45,14 +49,58 @@ final class InflightBatch {
     boolean maybeApplied;
     // The most recent reason that a node gave for rejecting the batch.
     String reason = "";
-    // The size on the wire, and the heap held until the batch is answered.
+    // The size on the wire.
     long bytes;
-    long heapBytes;
+    // What each run of commands of one database holds of the buffer's budget until the batch is answered.
+    private final List<Held> held = new ArrayList<>(1);
+
+    private static final class Held {
+        final int database;
+        int commands;
+        int paced;
+        long heapBytes;
+
+        Held(int database) {
+            this.database = database;
+        }
+    }
 
     InflightBatch(CommandBatch batch, long deadlineNanos) {
         this.batch = batch;
         this.deadlineNanos = deadlineNanos;
         this.answerDueNanos = deadlineNanos;
+    }
+
+    /** Acquires the budget for one more command. */
+    void acquire(BufferBudget budget, int database, long heapBytes, boolean isPaced) {
+        if (held.isEmpty() || held.getLast().database != database) {
+            held.add(new Held(database));
+        }
+        Held run = held.getLast();
+        run.commands++;
+        run.paced += isPaced ? 1 : 0;
+        run.heapBytes += heapBytes;
+        budget.acquire(database, heapBytes, isPaced);
+    }
+
+    void release(BufferBudget budget) {
+        held.forEach(run -> budget.release(run.database, run.commands, run.paced, run.heapBytes));
+    }
+
+    /** Reports the run times of the timed items to their clients. */
+    void recordTimes(List<ItemTime> times, Reply[] replies, CommandTable table) {
+        if (times.isEmpty()) {
+            return;
+        }
+        CommandBatch.Lines lines = batch.lines(line -> RedactedArgs.line(table, line));
+        for (ItemTime time : times) {
+            int position = time.position();
+            if (sinks.get(position).isAnswer(replies[position])) {
+                Spec spec = commands.get(position);
+                Supplier<Args> line = () -> isRead(position) ? lineOfRead(position) : lines.at(position, spec.name());
+                clients.get(position).recordTime(spec, time.nanos(), time.isSample(), line);
+            }
+        }
     }
 
     boolean isRead(int position) {

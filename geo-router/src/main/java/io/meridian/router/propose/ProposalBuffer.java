@@ -9,11 +9,13 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.entry.CommandCodec;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
-import io.meridian.router.common.RedactedArgs;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.local.BlockedClients;
@@ -51,6 +53,7 @@ public final class ProposalBuffer {
     private final Peers peers;
     private final BlockedClients blockedClients;
     private final Counters counters;
+    private final TimeBudgets timeBudgets;
     private final GroupRoute route;
     private final long origin;
     private final ArrayDeque<InflightBatch> batches = new ArrayDeque<>();
@@ -77,13 +80,15 @@ public final class ProposalBuffer {
             GroupRoute route,
             Peers peers,
             BlockedClients blockedClients,
-            Counters counters) {
+            Counters counters,
+            TimeBudgets timeBudgets) {
         this.context = context;
         this.loop = loop;
         this.route = route;
         this.peers = peers;
         this.blockedClients = blockedClients;
         this.counters = counters;
+        this.timeBudgets = timeBudgets;
         this.origin = loop.origin(route.ordinal());
     }
 
@@ -229,8 +234,8 @@ public final class ProposalBuffer {
         batch.sinks.add(sink);
         batch.commands.add(spec);
         batch.bytes += size;
-        batch.heapBytes += heapBytes;
-        budget.acquire(heapBytes);
+        int database = batch.batch.items().getLast().database();
+        batch.acquire(budget, database, heapBytes, timeBudgets.window(database, spec) != TimeBudgets.NO_WINDOW);
     }
 
     private void flushAtIterationEnd() {
@@ -282,6 +287,8 @@ public final class ProposalBuffer {
         int ticket = ++batch.ticket;
         BatchCallback callback = new BatchCallback(batch, ticket, target);
         if (target.equals(context.self())) {
+            Replica own = route.localReplica();
+            batch.batch.accounts(own == null ? TimeAccounts.NONE : timeBudgets.accountsOf(own));
             route.submit(batch.batch, callback);
             // Wake clients only after submitting the batch, so that their attempts cannot overtake it and find nothing.
             batch.blockedKeys.forEach(name -> blockedClients.wakeEarly(route.name(), name));
@@ -325,10 +332,17 @@ public final class ProposalBuffer {
         }
 
         @Override
+        public void charged(List<TimeAccounts.Debt> debts) {
+            if (!node().equals(context.self())) {
+                debts.forEach(debt -> timeBudgets.adopt(debt, route.localReplica()));
+            }
+        }
+
+        @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
             loop.run(() -> {
                 if (batch.ticket == ticket) {
-                    recordTimes(batch, times, replies);
+                    batch.recordTimes(times, replies, context.commands());
                     recordTrips(index);
                 }
                 onAnswer(batch, ticket, replies, incarnation, index, isDuplicate);
@@ -338,30 +352,6 @@ public final class ProposalBuffer {
         @Override
         public void failed(CommandBatch.Outcome outcome, String reason) {
             loop.run(() -> ProposalBuffer.this.failed(batch, ticket, outcome, reason, this));
-        }
-    }
-
-    /** Reports the run times of a batch's timed items. */
-    private void recordTimes(InflightBatch batch, List<ItemTime> times, Reply[] replies) {
-        if (times.isEmpty()) {
-            return;
-        }
-        CommandBatch.Lines lines = batch.batch.lines(line -> RedactedArgs.line(context.commands(), line));
-        for (ItemTime time : times) {
-            int position = time.position();
-            if (!batch.sinks.get(position).isAnswer(replies[position])) {
-                continue;
-            }
-            Spec spec = batch.commands.get(position);
-            batch.clients
-                    .get(position)
-                    .recordTime(
-                            spec,
-                            time.nanos(),
-                            time.isSample(),
-                            () -> batch.isRead(position)
-                                    ? batch.lineOfRead(position)
-                                    : lines.at(position, spec.name()));
         }
     }
 
@@ -592,6 +582,6 @@ public final class ProposalBuffer {
         earlyReads.forget(batch.batch);
         lateReads.answered(
                 batches.isEmpty() ? sequence : batches.getFirst().batch.sequence() - 1);
-        budget.release(batch.sinks.size(), batch.heapBytes);
+        batch.release(budget);
     }
 }

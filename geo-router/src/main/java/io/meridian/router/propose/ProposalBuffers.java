@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.propose;
 
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
@@ -18,17 +19,24 @@ public final class ProposalBuffers {
     private final Peers peers;
     private final BlockedClients blockedClients;
     private final Counters counters;
+    private final TimeBudgets timeBudgets;
 
     /** Indexed by route ordinal. */
     private @Nullable ProposalBuffer[] buffers = new @Nullable ProposalBuffer[0];
 
     public ProposalBuffers(
-            NodeContext context, Loop loop, Peers peers, BlockedClients blockedClients, Counters counters) {
+            NodeContext context,
+            Loop loop,
+            Peers peers,
+            BlockedClients blockedClients,
+            Counters counters,
+            TimeBudgets timeBudgets) {
         this.context = context;
         this.loop = loop;
         this.peers = peers;
         this.blockedClients = blockedClients;
         this.counters = counters;
+        this.timeBudgets = timeBudgets;
     }
 
     public ProposalBuffer of(GroupRoute route) {
@@ -37,7 +45,7 @@ public final class ProposalBuffers {
         }
         ProposalBuffer buffer = buffers[route.ordinal()];
         if (buffer == null) {
-            buffer = new ProposalBuffer(context, loop, route, peers, blockedClients, counters);
+            buffer = new ProposalBuffer(context, loop, route, peers, blockedClients, counters, timeBudgets);
             buffers[route.ordinal()] = buffer;
         }
         return buffer;

@@ -2,13 +2,14 @@
 package io.meridian.router.pubsub;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Session.PubSub.Kind;
 import io.meridian.engine.command.Spec;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.tracking.ChangeInterests;
 import java.util.Comparator;
@@ -28,15 +29,21 @@ public final class PubSubRegistry {
     /** The estimated heap size of a subscription, excluding its name and its compiled pattern. */
     private static final int OVERHEAD_BYTES = 256;
 
+    /** The work units for counting one message's receivers on this node. The group's count is a lower bound anyway. */
+    private static final long COUNT_WORK_MAX = 65_536;
+
+    /** The same in a created database, where a pipeline of a thousand messages must not stall the neighbours. */
+    private static final long CREATED_COUNT_WORK_MAX = 64;
+
     private static final Bytes NOTIFICATION_PREFIX = Bytes.of("__key");
 
     private final Map<Kind, NavigableMap<Channel, Subscription>> subscriptions = new EnumMap<>(Kind.class);
-    private final ByteBudget heap;
+    private final SharedBudget heap;
     private final ChangeInterests changeInterests;
 
     /** @param bytesMax the heap budget for the subscriptions of all clients */
     public PubSubRegistry(long bytesMax, ChangeInterests changeInterests) {
-        this.heap = new ByteBudget(bytesMax);
+        this.heap = new SharedBudget(bytesMax);
         this.changeInterests = changeInterests;
         for (Kind kind : Kind.values()) {
             subscriptions.put(kind, new ConcurrentSkipListMap<>());
@@ -75,9 +82,8 @@ public final class PubSubRegistry {
     /** Registers a subscription; throws if the heap budget is exhausted. */
     void add(Channel channel) {
         Glob glob = channel.kind() == Kind.PATTERN ? Glob.of(channel.name()) : null;
-        if (!heap.tryAcquire(bytesOf(channel, glob))) {
-            throw new CommandException("ERR too many subscriptions: the limit for all clients of this node is "
-                    + heap.bytesMax() + " bytes");
+        if (!heap.tryAcquire(channel.database(), bytesOf(channel, glob))) {
+            throw new CommandException("ERR too many subscriptions: the limit " + heap.limitOf(channel.database()));
         }
         if (isForNotifications(channel.name())) {
             changeInterests.add(channel.database());
@@ -90,7 +96,7 @@ public final class PubSubRegistry {
     }
 
     void remove(Channel channel) {
-        heap.release(bytesOf(channel, channel.kind() == Kind.PATTERN ? glob(channel) : null));
+        heap.release(channel.database(), bytesOf(channel, channel.kind() == Kind.PATTERN ? glob(channel) : null));
         if (isForNotifications(channel.name())) {
             changeInterests.remove(channel.database());
         }
@@ -149,11 +155,16 @@ public final class PubSubRegistry {
                         : reply);
     }
 
-    /** The number of subscriptions that a message reaches. */
+    /** The number of subscriptions that a message reaches, among as many patterns as the event loop has time for. */
     private int receivers(Channel channel) {
         int receivers = subscriberCount(channel);
         if (channel.kind() == Kind.CHANNEL) {
+            long workLeft = DatabaseIds.isCreated(channel.database()) ? CREATED_COUNT_WORK_MAX : COUNT_WORK_MAX;
             for (Subscription pattern : of(channel.database(), Kind.PATTERN).values()) {
+                workLeft -= 1 + Objects.requireNonNull(pattern.glob()).workUnits(channel.name());
+                if (workLeft < 0) {
+                    break;
+                }
                 if (pattern.matches(channel.name())) {
                     receivers += pattern.count();
                 }

@@ -1,28 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.pubsub;
 
-import io.meridian.engine.ByteBudget;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.Glob;
-import io.meridian.engine.Reply;
-import io.meridian.engine.command.Session.PubSub.Kind;
-import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Change;
 import io.meridian.engine.notify.Effects.Effect;
 import io.meridian.engine.notify.Effects.Message;
 import io.meridian.engine.notify.Effects.Scope;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.common.DatabaseCounts;
 import io.meridian.router.common.Loop;
 import io.meridian.router.pubsub.PubSubRegistry.Channel;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.tracking.TrackingTable;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,12 +34,10 @@ public final class Subscribers {
     private static final int OVERHEAD_BYTES = 128;
 
     private final Loop loop;
-    private final PubSubRegistry registry;
     private final TrackingTable trackingTable;
     private final NotificationFilter notificationFilter;
-    private final Map<Channel, Set<Subscriptions>> channels = new TreeMap<>();
-    private final Map<Channel, Pattern> patterns = new TreeMap<>();
-    private final ByteBudget waitingBytes = new ByteBudget(WAITING_BYTES_MAX);
+    private final MessageDelivery delivery;
+    private final SharedBudget waitingBytes = new SharedBudget(WAITING_BYTES_MAX);
     // The databases that have subscribers on this loop. Most messages have none.
     private final DatabaseCounts databases = new DatabaseCounts();
     private final DatabaseCounts notificationDatabases = new DatabaseCounts();
@@ -56,39 +49,24 @@ public final class Subscribers {
         }
     }
 
-    private record Pattern(Glob glob, Set<Subscriptions> sessions) {}
-
     /** @param notificationFilter selects the keyspace notifications to deliver */
     public Subscribers(
             Loop loop, PubSubRegistry registry, TrackingTable trackingTable, NotificationFilter notificationFilter) {
         this.loop = loop;
         this.trackingTable = trackingTable;
-        this.registry = registry;
+        this.delivery = new MessageDelivery(loop, registry, this::overflowed);
         this.notificationFilter = notificationFilter;
     }
 
     void add(Channel channel, Subscriptions session) {
-        if (channel.kind() == Kind.PATTERN) {
-            patterns.computeIfAbsent(channel, _ -> new Pattern(registry.glob(channel), new LinkedHashSet<>()))
-                    .sessions()
-                    .add(session);
-        } else {
-            channels.computeIfAbsent(channel, _ -> new LinkedHashSet<>()).add(session);
-        }
+        delivery.add(channel, session);
         count(channel, 1);
     }
 
     void remove(Channel channel, Subscriptions session) {
-        Pattern pattern = patterns.get(channel);
-        Set<Subscriptions> sessions = pattern == null ? channels.get(channel) : pattern.sessions();
-        if (sessions == null || !sessions.remove(session)) {
-            return;
+        if (delivery.remove(channel, session)) {
+            count(channel, -1);
         }
-        if (sessions.isEmpty()) {
-            patterns.remove(channel);
-            channels.remove(channel);
-        }
-        count(channel, -1);
     }
 
     /** Queues the effects of one entry for delivery. Called in log order, on the group's applier thread. */
@@ -97,29 +75,35 @@ public final class Subscribers {
             return;
         }
         List<Effect> wanted = new ArrayList<>(all.size());
-        long bytes = 0;
+        Map<Integer, Long> bytes = new TreeMap<>();
         for (Effect effect : all) {
             if (isWanted(effect)) {
                 wanted.add(effect);
-                bytes += bytesOf(effect);
+                bytes.merge(effect.database(), bytesOf(effect), Long::sum);
             }
         }
         if (wanted.isEmpty()) {
             return;
         }
-        long acquired = bytes;
-        long total = waitingBytes.acquire(acquired);
-        boolean isOverLimit = total > acquired && total > waitingBytes.bytesMax();
-        loop.run(() -> {
-            waitingBytes.release(acquired);
-            if (isOverLimit) {
-                missed(wanted);
-            } else {
-                // Invalidate first: a client that learns of a change from a message must not find the old value in its
-                // cache.
-                trackingTable.invalidate(wanted);
-                wanted.forEach(this::send);
+        Set<Integer> overLimit = new TreeSet<>();
+        bytes.forEach((database, size) -> {
+            if (!waitingBytes.acquire(database, size)) {
+                overLimit.add(database);
             }
+        });
+        loop.run(() -> {
+            bytes.forEach(waitingBytes::release);
+            if (!overLimit.isEmpty()) {
+                missed(wanted.stream()
+                        .filter(effect -> overLimit.contains(effect.database()))
+                        .toList());
+                wanted.removeIf(effect -> overLimit.contains(effect.database()));
+            }
+            // Invalidate first: a client that learns of a change from a message must not find the old value in its
+            // cache.
+            trackingTable.invalidate(wanted);
+            delivery.beginEntry();
+            wanted.forEach(this::send);
         });
     }
 
@@ -141,7 +125,7 @@ public final class Subscribers {
         return session.receivesNotifications(notificationFilter.isExplicit(session.database()));
     }
 
-    private static long bytesOf(Effect effect) {
+    static long bytesOf(Effect effect) {
         return switch (effect) {
             case Message message ->
                 (long) OVERHEAD_BYTES
@@ -177,7 +161,7 @@ public final class Subscribers {
 
     private void send(Effect effect) {
         switch (effect) {
-            case Message message -> send(message, true);
+            case Message message -> delivery.send(message, true);
             case Change change when hasNotificationSubscribers(change.database()) -> sendNotification(change);
             case Change _ -> {}
         }
@@ -189,42 +173,17 @@ public final class Subscribers {
             disconnect(session -> session.database() == change.database() && receivesNotifications(session));
         } else if (change.event() != KeyEvent.NONE) {
             boolean toAllPatterns = notificationFilter.isExplicit(change.database());
-            notificationFilter.messagesOf(change).forEach(message -> send(message, toAllPatterns));
+            notificationFilter.messagesOf(change).forEach(message -> delivery.send(message, toAllPatterns));
         }
     }
 
-    private void send(Message message, boolean toAllPatterns) {
-        Kind kind = message.kind() == Effects.Kind.SHARD ? Kind.SHARD : Kind.CHANNEL;
-        Set<Subscriptions> direct = channels.get(new Channel(message.database(), kind, message.channel()));
-        if (direct != null) {
-            send(direct, message, Reply.Bulk.of(kind == Kind.SHARD ? "smessage" : "message"));
-        }
-        if (kind != Kind.SHARD) {
-            for (Map.Entry<Channel, Pattern> entry : patterns.entrySet()) {
-                Bytes name = entry.getKey().name();
-                if (entry.getKey().database() == message.database()
-                        && (toAllPatterns || PubSubRegistry.isForNotifications(name))
-                        && entry.getValue().glob().matches(message.channel())) {
-                    send(entry.getValue().sessions(), message, Reply.Bulk.of("pmessage"), new Reply.Bulk(name));
-                }
-            }
-        }
-    }
-
-    private static void send(Set<Subscriptions> to, Message message, Reply... prefix) {
-        List<Reply> items = new ArrayList<>(List.of(prefix));
-        items.add(new Reply.Bulk(message.channel()));
-        items.add(new Reply.Bulk(message.content()));
-        Reply.Push push = new Reply.Push(items);
-        // Iterate over a copy: a push may disconnect a slow client, which removes it from the set.
-        List.copyOf(to).forEach(session -> session.push(push));
+    private void overflowed(int database) {
+        LOG.warn("disconnecting subscribers of database {}: its patterns take too long to match", database);
+        disconnect(session -> session.database() == database);
     }
 
     /** Disconnects clients that have missed messages. As in Redis, that is how they learn of the loss. */
     private void disconnect(Predicate<Subscriptions> filter) {
-        Set<Subscriptions> all = new LinkedHashSet<>();
-        channels.values().forEach(all::addAll);
-        patterns.values().forEach(pattern -> all.addAll(pattern.sessions()));
-        all.stream().filter(filter).forEach(Subscriptions::kill);
+        delivery.sessions().stream().filter(filter).forEach(Subscriptions::kill);
     }
 }

@@ -4,11 +4,10 @@ package io.meridian.router.quota;
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
-import io.meridian.engine.FailureKind;
-import io.meridian.engine.Reply;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.Loop;
@@ -21,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a database's quota to one session, and counts the session's traffic. Confined to the event loop. */
 public final class ClientQuota {
-    private static final Reply.Failure TIME_BUDGET_EXCEEDED =
-            FailureKind.BUSY.failure("slow commands have used up this database's time budget; the command was not run");
-
     /**
      * How often a waiting command checks the time budget, which is restored as soon as the other databases are idle.
      */
@@ -100,7 +96,7 @@ public final class ClientQuota {
      */
     public boolean mustWait(Spec command, Args line) {
         DatabaseQuota limits = quota;
-        if (limits != null && quotas.isAnyInDebt() && isOverTimeBudget(limits, command)) {
+        if (limits != null && isOverTimeBudget(limits, command)) {
             return true;
         }
         if (limits == null || (isCounted && !limits.isLimited()) || isExempt(command)) {
@@ -127,7 +123,7 @@ public final class ClientQuota {
     }
 
     private boolean isOverTimeBudget(DatabaseQuota limits, Spec command) {
-        long waitNanos = quotas.budgetWaitNanos(database, command);
+        long waitNanos = quotas.timeBudgets().waitNanos(database, command);
         if (waitNanos == 0) {
             return false;
         }
@@ -137,7 +133,8 @@ public final class ClientQuota {
             throttledNanos = now;
         } else if (now - throttledNanos > TimeUnit.MILLISECONDS.toNanos(context.requestTimeoutMillis())) {
             limits.refused();
-            throw new CommandException(TIME_BUDGET_EXCEEDED);
+            quotas.timeBudgets().refused();
+            throw new CommandException(ScriptBudget.EXHAUSTED);
         }
         loop.schedule(
                 backpressure::releaseIfAllAnswered,
@@ -160,6 +157,14 @@ public final class ClientQuota {
             }
         }
         return slotNanos - now > 0;
+    }
+
+    /** Counts a command that its replica has refused for lack of time. */
+    public void refusedForTime() {
+        quotas.timeBudgets().refused();
+        if (quota != null) {
+            quota.refused();
+        }
     }
 
     /** Resets the throttling state after the offered command was accepted or rejected. */

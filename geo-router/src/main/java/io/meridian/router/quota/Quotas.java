@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.quota;
 
-import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.NodeContext;
-import io.meridian.router.route.GroupRoute;
-import io.meridian.router.route.Layouts;
-import io.meridian.router.route.RoutedLayout;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjIntConsumer;
@@ -18,18 +12,17 @@ import java.util.function.ObjIntConsumer;
 public final class Quotas {
     private final NodeContext context;
     private final Catalog catalog;
-    private final Layouts layouts;
     private final TimeBudgets timeBudgets;
     private final Map<Integer, DatabaseQuota> byDatabase = new ConcurrentHashMap<>();
     // The refusals of quotas that were released, so that the metric never decreases.
     private final Map<Integer, Long> earlierRefusals = new ConcurrentHashMap<>();
     private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
-    public Quotas(NodeContext context, Catalog catalog, Layouts layouts, TimeBudgets timeBudgets) {
+    public Quotas(NodeContext context, Catalog catalog, TimeBudgets timeBudgets) {
         this.context = context;
         this.catalog = catalog;
-        this.layouts = layouts;
         this.timeBudgets = timeBudgets;
+        timeBudgets.follow(catalog);
     }
 
     /** Sets the listener that is given each new quota, with its database. */
@@ -82,20 +75,7 @@ public final class Quotas {
         return earlierRefusals.getOrDefault(database, 0L) + (quota == null ? 0 : quota.refusals());
     }
 
-    /** Whether any database may have to wait for its time budget; cheap enough for every command. */
-    boolean isAnyInDebt() {
-        return timeBudgets.isAnyInDebt();
-    }
-
-    /** How long a command must wait for the time budget: the maximum over the database's local replicas. */
-    long budgetWaitNanos(int database, Spec command) {
-        long waitNanos = 0;
-        for (GroupRoute route : layouts.find(database).map(RoutedLayout::routes).orElse(List.of())) {
-            Replica own = route.localReplica();
-            if (own != null) {
-                waitNanos = Math.max(waitNanos, timeBudgets.waitNanos(own, database, command));
-            }
-        }
-        return waitNanos;
+    public TimeBudgets timeBudgets() {
+        return timeBudgets;
     }
 }

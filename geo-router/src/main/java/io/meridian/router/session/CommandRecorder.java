@@ -9,6 +9,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.report.ScriptReport;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.NodeContext;
@@ -122,6 +123,9 @@ public final class CommandRecorder {
     /** Counts a reply, including one to a command that waited and never ran. */
     public void answered(Spec command, Reply reply) {
         counters.answered(command, reply);
+        if (reply instanceof Reply.Failure && reply.equals(ScriptBudget.EXHAUSTED)) {
+            quota.refusedForTime();
+        }
     }
 
     /**

@@ -114,7 +114,7 @@ public final class FanOut {
 
     /** Starts the command; returns false if there is no buffer space for it. */
     public boolean start() {
-        if (isWrite() && !writes.hasCapacity()) {
+        if (isWrite() && !writes.hasCapacity(command.spec())) {
             return false;
         }
         recorder.recordCommand(command, args, client.clientState().selected());

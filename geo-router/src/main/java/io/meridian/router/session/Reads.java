@@ -13,6 +13,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.metadata.Consistency;
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
@@ -238,13 +239,13 @@ public final class Reads {
     private void start(PendingRead.Request request) {
         PendingRead pendingRead = new PendingRead(this, context, groups, request, recorder.trace());
         pending.add(pendingRead);
-        budget(request.route()).acquire(request.heapBytes());
+        budget(request.route()).acquire(request.databaseId(), request.heapBytes(), false);
         pendingRead.start();
     }
 
     /** Whether another read of the group may become pending. If not, the session is resumed when there is space. */
     boolean hasCapacity(GroupRoute route) {
-        return budget(route).admits(backpressure);
+        return budget(route).admits(backpressure, login.databaseId(), TimeBudgets.NO_WINDOW);
     }
 
     /** The budget that all pending reads of this loop and group share. */
@@ -253,7 +254,7 @@ public final class Reads {
     }
 
     private void releaseBudget(PendingRead.Request request) {
-        budget(request.route()).release(1, request.heapBytes());
+        budget(request.route()).release(request.databaseId(), 1, 0, request.heapBytes());
     }
 
     /**

@@ -6,7 +6,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
@@ -72,13 +71,14 @@ public final class Writes implements BatchClient {
     }
 
     /** Whether the proposal buffer has space. If not, the session is resumed when it has. */
-    public boolean hasCapacity() {
-        return proposalBuffer().budget().admits(backpressure);
+    public boolean hasCapacity(Spec command) {
+        int database = login.databaseId();
+        return proposalBuffer().budget().admits(backpressure, database, timeBudgets.window(database, command));
     }
 
     /** Accepts a write; returns false if there is no buffer space for it. */
     public boolean accept(Command.Write write, Args args, ReplySink sink) {
-        if (!hasCapacity()) {
+        if (!hasCapacity(write.spec())) {
             return false;
         }
         var _ = routing.current().parse(write.parser(), args);
@@ -190,7 +190,7 @@ public final class Writes implements BatchClient {
      * if there is no buffer space.
      */
     public boolean piggyback(Command.Read read, Args args, ReplySink sink) {
-        if (!hasCapacity()) {
+        if (!hasCapacity(read.spec())) {
             return false;
         }
         Args kept = args.retained();
@@ -256,10 +256,8 @@ public final class Writes implements BatchClient {
     @Override
     public void recordTime(Spec command, long nanos, boolean isSample, Supplier<Args> line) {
         recorder.recordTime(command, nanos, isSample, line);
-        Replica own =
-                isSample || !login.isAuthenticated() ? null : routing.current().localReplica();
-        if (own != null) {
-            timeBudgets.charge(own, login.databaseId(), nanos, command);
+        if (!isSample && login.isAuthenticated()) {
+            timeBudgets.ran(login.databaseId(), command, nanos);
         }
     }
 

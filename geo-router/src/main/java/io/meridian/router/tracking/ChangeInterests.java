@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.tracking;
 
-import io.meridian.engine.ByteBudget;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.stats.KeyCounts;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A client that registers an interest and then reads misses no later change of what it read.
  */
 public final class ChangeInterests implements Effects.Interest {
-    private final ByteBudget budget;
+    private final SharedBudget budget;
     private final AtomicInteger count = new AtomicInteger();
     // Reference counts of clients and subscriptions: for any change in a database, for all changes in it, and for
     // single keys.
@@ -30,7 +30,7 @@ public final class ChangeInterests implements Effects.Interest {
 
     /** @param bytesMax the heap budget for tracked keys and prefixes */
     public ChangeInterests(long bytesMax) {
-        this.budget = new ByteBudget(bytesMax);
+        this.budget = new SharedBudget(bytesMax);
     }
 
     /** The keys that clients track. */
@@ -39,7 +39,7 @@ public final class ChangeInterests implements Effects.Interest {
     }
 
     /** The budget for tracked keys and prefixes. Acquire from it before adding one. */
-    ByteBudget budget() {
+    SharedBudget budget() {
         return budget;
     }
 

@@ -50,7 +50,7 @@ public final class ScriptReads {
 
     /** Starts recording changes for a script that is about to be sent. Returns the position for {@link #track}. */
     public long open() {
-        if (changes == null && interests.budget().tryAcquire(RecentChanges.BYTES)) {
+        if (changes == null && interests.budget().tryAcquire(tracking.database(), RecentChanges.BYTES)) {
             changes = new RecentChanges(lastPosition + 1);
             interests.add(tracking.database());
             trackingTable.record(this, true);
@@ -70,7 +70,7 @@ public final class ScriptReads {
             changes = null;
             trackingTable.record(this, false);
             interests.remove(tracking.database());
-            interests.budget().release(RecentChanges.BYTES);
+            interests.budget().release(tracking.database(), RecentChanges.BYTES);
         }
     }
 

@@ -112,9 +112,9 @@ public final class TrackedKeys implements Session.Tracking {
         List<Bytes> added = wanted.prefixes().stream()
                 .filter(prefix -> !options.prefixes().contains(prefix))
                 .toList();
-        if (!interests.budget().tryAcquire(bytesOf(added))) {
-            throw new CommandException("ERR too many prefixes: the tracking limit for all clients of this node is "
-                    + interests.budget().bytesMax() + " bytes");
+        if (!interests.budget().tryAcquire(clientState.databaseId(), bytesOf(added))) {
+            throw new CommandException("ERR too many prefixes: the tracking limit "
+                    + interests.budget().limitOf(clientState.databaseId()));
         }
         if (options.mode() == Mode.OFF) {
             database = clientState.databaseId();
@@ -127,7 +127,7 @@ public final class TrackedKeys implements Session.Tracking {
         }
         if (!wanted.isNoLoop()) {
             forgetOwnWrites();
-        } else if (ownWrites == null && interests.budget().tryAcquire(OwnWrites.BYTES)) {
+        } else if (ownWrites == null && interests.budget().tryAcquire(database, OwnWrites.BYTES)) {
             ownWrites = new OwnWrites();
         }
         options = wanted;
@@ -151,7 +151,7 @@ public final class TrackedKeys implements Session.Tracking {
     private void forgetOwnWrites() {
         if (ownWrites != null) {
             ownWrites = null;
-            interests.budget().release(OwnWrites.BYTES);
+            interests.budget().release(database, OwnWrites.BYTES);
         }
     }
 
@@ -256,7 +256,7 @@ public final class TrackedKeys implements Session.Tracking {
             // is decided.
             loop.run(() -> invalidate(oldest));
         }
-        if (!interests.budget().tryAcquire(bytesOf(key.key()))) {
+        if (!interests.budget().tryAcquire(key.database(), bytesOf(key.key()))) {
             // The key cannot be tracked, so the client must not cache what it reads now.
             loop.run(() -> invalidate(key));
             return;
@@ -325,7 +325,7 @@ public final class TrackedKeys implements Session.Tracking {
     private void unregister(Name key) {
         trackingTable.remove(key, this);
         interests.remove(key);
-        interests.budget().release(bytesOf(key.key()));
+        interests.budget().release(key.database(), bytesOf(key.key()));
     }
 
     private void forgetAll() {
@@ -429,7 +429,7 @@ public final class TrackedKeys implements Session.Tracking {
             trackingTable.prefixes().remove(database, prefix, this);
             interests.remove(database);
         }
-        interests.budget().release(bytesOf(options.prefixes()));
+        interests.budget().release(database, bytesOf(options.prefixes()));
         trackingTable.remove(this);
         interests.unregister(database);
         options = Options.OFF;

@@ -3,7 +3,13 @@ package io.meridian.router.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Args;
+import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.TimeAccounts;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.TimeLimits;
 import io.meridian.router.testing.EngineReplica;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +27,7 @@ final class TimeBudgetsTest {
     }
 
     private void run(long millis) {
-        nanos.addAndGet(budgets.waitNanos(replica, 0) + millis * MILLI);
+        nanos.addAndGet(budgets.waitNanos(0) + millis * MILLI);
         budgets.charge(replica, 0, millis * MILLI);
     }
 
@@ -29,14 +35,14 @@ final class TimeBudgetsTest {
     void loopOfSlowReadsGetsAQuarterOfTheTimeNextToAWriter() {
         replica.otherWroteAgo(0);
         run(200);
-        assertThat(budgets.waitNanos(replica, 0)).as("within the burst").isZero();
+        assertThat(budgets.waitNanos(0)).as("within the burst").isZero();
 
         for (int i = 1; i < 100; i++) {
             run(200);
         }
 
         assertThat(nanos.get() / MILLI).isBetween(78_000L, 80_000L);
-        assertThat(budgets.waitNanos(replica, 1)).as("another database").isZero();
+        assertThat(budgets.waitNanos(1)).as("another database").isZero();
     }
 
     @Test
@@ -46,17 +52,86 @@ final class TimeBudgetsTest {
         }
 
         assertThat(nanos.get() / MILLI).isEqualTo(20_000);
-        assertThat(budgets.isAnyInDebt()).isFalse();
+        assertThat(budgets.throttled()).isEmpty();
+    }
+
+    private void giveCredits(long millisPerMinute) {
+        budgets.limitBy(_ -> new TimeLimits(Optional.empty(), Optional.of(millisPerMinute)));
+    }
+
+    private static Spec spec(String... line) {
+        return AllCommands.TABLE.require(Args.of(line)).spec();
+    }
+
+    @Test
+    void creditsLimitADatabaseThatIsAlone() {
+        giveCredits(10_000);
+        while (nanos.get() < 10_000 * MILLI) {
+            assertThat(budgets.waitNanos(0)).as("within a minute's credit").isZero();
+            run(100);
+        }
+
+        for (int i = 0; i < 1_000; i++) {
+            run(100);
+        }
+
+        assertThat(nanos.get() / MILLI).isBetween(595_000L, 605_000L);
+        assertThat(budgets.waitNanos(0, spec("SET", "k", "v"))).isPositive();
+        assertThat(budgets.waitNanos(0, spec("GET", "k"))).isZero();
+        assertThat(budgets.throttled())
+                .extracting(TimeBudgets.Throttled::usedNanos)
+                .containsExactly(110_000 * MILLI);
+    }
+
+    @Test
+    void commandsUnderAMillisecondAreChargedOnlyToADatabaseWithCredits() {
+        replica.otherWroteAgo(0);
+        TimeAccounts leader = budgets.accountsOf(replica);
+        TimeAccounts.Use manyShort = new TimeAccounts.Use(2_000 * MILLI, 4_000, 0, 0);
+
+        assertThat(leader.charge(0, manyShort)).isNull();
+        giveCredits(10_000);
+
+        assertThat(leader.charge(0, manyShort)).isNotNull();
+        assertThat(leader.isOverdrawn(0)).isTrue();
+        assertThat(leader.isOverdrawn(1)).isFalse();
+    }
+
+    @Test
+    void nodeWithoutAReplicaPacesACommandByTheLeadersDebt() {
+        Spec eval = spec("EVAL", "return 1", "0");
+
+        budgets.adopt(new TimeAccounts.Debt(0, 50 * MILLI, 3_000 * MILLI, 0), null);
+        budgets.ran(0, eval, 50 * MILLI);
+
+        assertThat(budgets.waitNanos(0, eval)).isEqualTo(2_000 * MILLI);
+        assertThat(budgets.window(0, eval)).isOne();
+        assertThat(budgets.window(0, spec("SET", "k", "v"))).isEqualTo(TimeBudgets.NO_WINDOW);
+        nanos.addAndGet(3_000 * MILLI);
+        budgets.tick();
+        assertThat(budgets.window(0, eval)).isEqualTo(TimeBudgets.NO_WINDOW);
+    }
+
+    @Test
+    void liftingTheCreditLimitEndsTheWait() {
+        giveCredits(100);
+        run(200);
+        assertThat(budgets.waitNanos(0)).isPositive();
+
+        giveCredits(0);
+        budgets.tick();
+
+        assertThat(budgets.waitNanos(0)).isZero();
     }
 
     @Test
     void debtIsForgivenOnceTheOtherDatabaseIsIdle() {
         replica.otherWroteAgo(3_000 * MILLI);
         run(3_000);
-        assertThat(budgets.waitNanos(replica, 0)).isEqualTo(8_000 * MILLI);
+        assertThat(budgets.waitNanos(0)).isEqualTo(8_000 * MILLI);
 
         nanos.addAndGet(1_001 * MILLI);
 
-        assertThat(budgets.waitNanos(replica, 0)).isZero();
+        assertThat(budgets.waitNanos(0)).isZero();
     }
 }

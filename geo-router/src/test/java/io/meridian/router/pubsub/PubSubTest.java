@@ -9,6 +9,8 @@ import io.meridian.router.testing.PushRecordingNode;
 import io.meridian.router.testing.PushRecordingNode.Client;
 import io.meridian.router.testing.SingleNode;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Pub/sub delivery on one node. {@code PubSubIT} covers delivery across nodes. */
@@ -42,6 +44,32 @@ final class PubSubTest {
                         push("pmessage", "*", "news", "hello"),
                         push("pmessage", "*", "nobody", "hello"),
                         push("smessage", "news", "shard"));
+    }
+
+    @Test
+    void manyPatternsAreMatchedInSlicesWithoutLosingOrReorderingMessages() {
+        Client many = node.client();
+        Client sender = many.onSameLoop();
+        many.send("PSUBSCRIBE a* z* *z"
+                + IntStream.range(0, 10_000).mapToObj(i -> " m" + i + "*").collect(Collectors.joining()));
+        many.send("SUBSCRIBE az");
+        var _ = many.take();
+
+        sender.begin("PUBLISH az one");
+        sender.begin("PUBLISH z two");
+        sender.send("PUBLISH az three");
+        node.time.pass(10);
+
+        assertThat(many.take())
+                .containsExactly(
+                        push("message", "az", "one"),
+                        push("pmessage", "*z", "az", "one"),
+                        push("pmessage", "a*", "az", "one"),
+                        push("pmessage", "*z", "z", "two"),
+                        push("pmessage", "z*", "z", "two"),
+                        push("message", "az", "three"),
+                        push("pmessage", "*z", "az", "three"),
+                        push("pmessage", "a*", "az", "three"));
     }
 
     @Test

@@ -112,7 +112,8 @@ final class QuotaTest {
         Client slow = new Client(SingleNode.TOKEN);
         replica.otherWroteAgo(0);
         Spec union = router.commands().require(Args.of("SUNIONSTORE", "u", "s")).spec();
-        Routers.timeBudgets(router).charge(replica, 0, TimeUnit.SECONDS.toNanos(20), union);
+        Routers.timeBudgets(router).charge(replica, 0, TimeUnit.SECONDS.toNanos(20));
+        Routers.timeBudgets(router).ran(0, union, TimeUnit.SECONDS.toNanos(20));
 
         slow.send("SUNIONSTORE u s");
         assertThat(new Client(SingleNode.TOKEN).send("SADD s m").replies).containsExactly(Reply.Int.of(1));

@@ -332,7 +332,8 @@ final class TrackedKeysTest {
         broadcast.send("RESET");
 
         assertThat(interests.wantsAny(writer.session.client().databaseId())).isFalse();
-        assertThat(interests.budget().tryAcquire(interests.budget().bytesMax())).isTrue();
+        assertThat(interests.budget().tryAcquire(0, interests.budget().bytesMax()))
+                .isTrue();
     }
 
     @Test
@@ -342,7 +343,7 @@ final class TrackedKeysTest {
         ChangeInterests interests = Routers.interests(node.router);
         long left = interests.budget().bytesMax();
         while (left > 0) {
-            left = interests.budget().tryAcquire(left) ? left : left / 2;
+            left = interests.budget().tryAcquire(0, left) ? left : left / 2;
         }
 
         reading.send("GET a");
