@@ -11,6 +11,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.acl.NonceSweeps;
 import io.meridian.router.acl.UsersFromLeader;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
@@ -69,6 +70,7 @@ public final class Router {
     private final List<GroupRoute> remoteAtStart;
     private final RequestBudget requestBudget;
     private final UsersFromLeader usersFromLeader;
+    private final NonceSweeps nonceSweeps;
     private final Metering metering;
     private final NodeTraffic traffic = new NodeTraffic();
     private final NodeRequests nodeRequests;
@@ -161,6 +163,7 @@ public final class Router {
                 sessions.rules().events(),
                 processId);
         this.feedSender = new FeedSender(context, routeTable, catalog, interests);
+        this.nonceSweeps = new NonceSweeps(context, catalog, layouts, routeTable, peers);
         this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
         this.metering = new Metering(context, catalog, layouts, peers, quotas, traffic, processId);
         this.nodeRequests = new NodeRequests(context, routeTable, sessions, peers::call, reports, reporterId);
@@ -251,10 +254,15 @@ public final class Router {
         layouts.tick();
         routeTable.all().forEach(GroupRoute::sampleAppliedIndex);
         usersFromLeader.fetch();
+        nonceSweeps.tick();
         sessions.tick();
         metering.tick();
         parts.quotas().timeBudgets().tick();
         nodeRequests.tick();
+    }
+
+    public NonceSweeps nonceSweeps() {
+        return nonceSweeps;
     }
 
     public NodeRequests nodeRequests() {

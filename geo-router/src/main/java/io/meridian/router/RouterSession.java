@@ -171,6 +171,12 @@ public final class RouterSession implements Session {
         return isAccepted;
     }
 
+    /** Like {@link #execute}, for an internal command that the frontend itself needs. No ACL rule applies to it. */
+    public boolean executeInternal(Args line, ReplySink sink) {
+        login.permit(line);
+        return execute(line, sink);
+    }
+
     /**
      * Whether a new write would queue behind a command that may wait for hours, such as BLPOP or WAIT. If so,
      * {@link Connection#resume} is called when that command is answered.

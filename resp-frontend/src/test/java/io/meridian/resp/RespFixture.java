@@ -35,6 +35,10 @@ final class RespFixture implements AutoCloseable {
     }
 
     RespFixture(SingleNode node, RespLimits limits, ClientTls tls) {
+        this(node, limits, tls, ClientOrigins.DIRECT);
+    }
+
+    RespFixture(SingleNode node, RespLimits limits, ClientTls tls, ClientOrigins origins) {
         this.node = node;
         try {
             server = new RespServer(
@@ -44,7 +48,7 @@ final class RespFixture implements AutoCloseable {
                     loops,
                     Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
                     tls,
-                    ClientOrigins.DIRECT,
+                    origins,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -10,7 +10,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Authenticates the requests of one connection by their tokens. Confined to the event loop. */
 final class AccessLookup {
@@ -25,7 +24,7 @@ final class AccessLookup {
 
     /** Returns the access that the request's token grants. Empty if the token is missing or invalid. */
     Optional<Access> access(HttpRequest request) {
-        String token = token(request.headers().get(HttpHeaderNames.AUTHORIZATION), RequestTarget.query(request.uri()));
+        String token = token(request);
         if (token.isEmpty()) {
             return Optional.empty();
         }
@@ -57,8 +56,14 @@ final class AccessLookup {
         return differences == 0;
     }
 
+    static boolean hasToken(HttpRequest request) {
+        return !token(request).isEmpty();
+    }
+
     /** Extracts a request's token. The query takes precedence over the header, and the header may omit "Bearer". */
-    private static String token(@Nullable String authorization, String query) {
+    private static String token(HttpRequest request) {
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        String query = RequestTarget.query(request.uri());
         if (query.contains(RequestParser.TOKEN_PARAMETER)) {
             Optional<byte[]> found = RequestParser.token(query);
             if (found.isPresent()) {

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
 final class CommandExchange {
     /** The state of an exchange. */
     private enum State {
+        /** Waiting for the session to accept the claim of the request's signature. */
+        UNCLAIMED,
+        /** Waiting for the database's group to confirm that the signature has not been used before. */
+        CLAIMING,
         /** Waiting for replies, or for the session to accept more commands. */
         WAITING,
         /** Submitting commands. A synchronous reply must neither finish the exchange nor restart the submission. */
@@ -75,13 +79,61 @@ final class CommandExchange {
             session.client().select(0);
             parsed = ParsedCommands.of(request, parsed.format(), connection, session);
             parsed = parsed.withIdempotencyKey(request.headers(), connection.server());
-            if (parsed.form() == Form.TRANSACTION) {
-                transaction = RestTransaction.begin(parsed, connection.server(), session);
-            }
             commands = parsed.commands();
             replies = new @Nullable Reply[commands.size()];
+            if (request.signature() == null) {
+                begin();
+            } else {
+                state = State.UNCLAIMED;
+            }
         } catch (RestException refused) {
-            finish(connection.server().refusal(parsed.format(), refused.status(), refused.line()));
+            refuse(refused);
+            return;
+        }
+        resume();
+    }
+
+    private void begin() throws RestException {
+        state = State.WAITING;
+        if (parsed.form() == Form.TRANSACTION) {
+            transaction = RestTransaction.begin(parsed, connection.server(), session);
+        }
+    }
+
+    private void refuse(RestException refused) {
+        finish(connection.server().refusal(parsed.format(), refused.status(), refused.line()));
+    }
+
+    /** Has the database's group record the signature. Even a read waits for that, because its replay reveals data. */
+    private void claim() {
+        RestRequest.Signature signature = Objects.requireNonNull(request.signature());
+        Args line;
+        try {
+            line = connection.server().signatures().claimLine(signature);
+        } catch (RestException expired) {
+            refuse(expired);
+            return;
+        }
+        state = State.CLAIMING;
+        boolean isAccepted = session.executeInternal(line, reply -> connection.run(() -> onClaimed(signature, reply)));
+        if (!isAccepted) {
+            state = State.UNCLAIMED;
+        }
+        connection.wire().setBlocked(session.isDelayed());
+    }
+
+    private void onClaimed(RestRequest.Signature signature, Reply reply) {
+        try {
+            connection
+                    .server()
+                    .signatures()
+                    .onClaimed(reply, signature, Objects.requireNonNull(access), request.origin());
+            if (connection.isClosed()) {
+                return;
+            }
+            begin();
+        } catch (RestException refused) {
+            refuse(refused);
             return;
         }
         resume();
@@ -93,6 +145,11 @@ final class CommandExchange {
     }
 
     private void resume(boolean isAborting) {
+        if (state == State.UNCLAIMED && isAborting) {
+            refuse(RestException.of(RestErrors.BLOCKED_TOO_LONG));
+        } else if (state == State.UNCLAIMED) {
+            claim();
+        }
         if (state != State.WAITING) {
             return;
         }

@@ -3,7 +3,6 @@ package io.meridian.rest;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.Reply;
 import io.meridian.http.Call;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.Request;
@@ -11,11 +10,14 @@ import io.meridian.http.RequestTarget;
 import io.meridian.http.Route;
 import io.meridian.http.Routes;
 import io.meridian.rest.message.RestErrors;
+import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestPaths;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
+import io.meridian.rest.signature.BodyDigest;
+import io.meridian.rest.signature.SignatureVerifier;
 import io.meridian.rest.transport.BodyBudget;
 import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.StrictRequestDecoder;
@@ -35,6 +37,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,8 @@ final class RequestAssembler {
     // The request being assembled. If null, incoming content belongs to a rejected request.
     private @Nullable RestRequest head;
     private boolean buffersBody;
+    // Null unless that request is signed.
+    private @Nullable BodyDigest bodyDigest;
     private byte[] body = EMPTY;
     private int bodyLength;
     private int bodyBytesMax;
@@ -153,25 +158,32 @@ final class RequestAssembler {
         String path = RequestTarget.path(request.uri());
         Routes.Match match = server.routes().find(request.method(), path);
         boolean isCommand = match == null && RestPaths.COMMAND_METHODS.contains(request.method());
-        Optional<Access> access = Optional.empty();
-        Reply.Failure refusal = RestErrors.UNAUTHORIZED;
+        bodyDigest = null;
+        RestRequest kept = null;
+        RestException refusal = null;
         try {
-            access = isCommand ? tokens.access(request) : access;
+            if (isCommand) {
+                kept = authenticate(request, origin);
+            } else if (match != null && match.route().isAuthenticated()) {
+                kept = RestRequest.of(request, Optional.empty(), origin, null);
+            }
         } catch (CommandException unavailable) {
-            refusal = unavailable.reply();
+            refusal = RestException.of(unavailable.reply());
+        } catch (RestException refused) {
+            refusal = refused;
         }
-        buffersBody = access.isPresent() || (match != null && match.route().isAuthenticated());
+        buffersBody = kept != null;
         bodyBytesMax = server.limits().bodyBytesMax();
-        RestRequest kept =
-                buffersBody ? RestRequest.of(request, access, origin) : RestRequest.ofUnauthenticated(request);
+        if (kept == null) {
+            kept = RestRequest.ofUnauthenticated(request);
+        }
         head = kept;
         if (!hasSupportedFraming(request.headers())) {
             refuse(HttpResponseStatus.BAD_REQUEST, "ERR malformed HTTP request: unsupported Transfer-Encoding");
             return;
         }
-        if (isCommand && !buffersBody) {
-            RequestSettings.audit(refusal, origin, connection);
-            refuse(RestErrors.statusOf(refusal), refusal.line());
+        if (refusal != null) {
+            refuse(refusal.status(), refusal.line());
             return;
         }
         if (!buffersBody && connection.isQueueFull()) {
@@ -181,6 +193,10 @@ final class RequestAssembler {
         if (match != null && !acceptRoute(match, kept, request.uri(), origin)) {
             return;
         }
+        expectBody(request);
+    }
+
+    private void expectBody(HttpRequest request) {
         long length = HttpUtil.getContentLength(request, 0L);
         if (buffersBody && length > bodyBytesMax) {
             refuseLargeBody(length);
@@ -192,6 +208,36 @@ final class RequestAssembler {
         if (HttpUtil.is100ContinueExpected(request)) {
             connection.sendContinue();
         }
+    }
+
+    /**
+     * Authenticates a request with commands. A token takes precedence, because a proxy may add a signature of its own.
+     * Throws CommandException if this node cannot decide yet.
+     */
+    private RestRequest authenticate(HttpRequest request, ClientOrigin origin) throws RestException {
+        Optional<Access> access = tokens.access(request);
+        if (access.isPresent()) {
+            RequestSettings.checkOrigin(access.get(), origin, connection);
+            return RestRequest.of(request, access, origin, null);
+        }
+        if (!SignatureVerifier.isSigned(request.headers()) || AccessLookup.hasToken(request)) {
+            throw RequestSettings.unauthorized(origin, connection);
+        }
+        Optional<SignatureVerifier.Verified> verified;
+        try {
+            verified =
+                    server.signatures().verify(request, connection.peer(origin).isTls());
+        } catch (RestException invalid) {
+            RequestSettings.auditInvalidSignature(origin, connection);
+            throw invalid;
+        }
+        SignatureVerifier.Verified signed =
+                verified.orElseThrow(() -> RequestSettings.unauthorized(origin, connection));
+        ClientOrigin signer = origin.withUnsigned(false);
+        RequestSettings.checkOrigin(signed.access(), signer, connection);
+        server.signatures().checkNotRecent(signed.signature(), signed.access(), signer);
+        bodyDigest = signed.body();
+        return RestRequest.of(request, Optional.of(signed.access()), signer, signed.signature());
     }
 
     /** Authenticates a request that matched a route. Returns false if it was refused. */
@@ -256,6 +302,17 @@ final class RequestAssembler {
             refuseLargeBody(length);
             return;
         }
+        boolean isLast = content instanceof LastHttpContent;
+        if (bodyDigest != null) {
+            try {
+                bodyDigest.add(bytes.nioBuffer(), isLast);
+            } catch (RestException altered) {
+                RequestSettings.auditInvalidSignature(
+                        Objects.requireNonNull(head).origin(), connection);
+                refuse(altered.status(), altered.line());
+                return;
+            }
+        }
         if (count > 0 && !wire.tryReserveBody(count)) {
             refuse(
                     HttpResponseStatus.TOO_MANY_REQUESTS,
@@ -263,7 +320,6 @@ final class RequestAssembler {
             return;
         }
         chargedBytes += count;
-        boolean isLast = content instanceof LastHttpContent;
         if (count > 0) {
             if (length > announcedBytes) {
                 // The body is chunked, so its total length is unknown.

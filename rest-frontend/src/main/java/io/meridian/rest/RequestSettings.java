@@ -2,19 +2,18 @@
 package io.meridian.rest;
 
 import io.meridian.engine.CommandException;
-import io.meridian.engine.Reply;
 import io.meridian.metadata.Consistency;
 import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.router.RouterSession;
-import io.meridian.router.acl.Credentials;
-import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
+import io.meridian.router.common.ClientOrigin.Refusal;
 import io.meridian.router.stats.SessionTraces;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.Optional;
 
@@ -25,6 +24,9 @@ import java.util.Optional;
 final class RequestSettings {
     static final AsciiString CONSISTENCY = AsciiString.cached("meridian-consistency");
 
+    /** The path is not audited, because it contains keys and values. */
+    private static final String AUDITED_AS = "HTTP request";
+
     private RequestSettings() {}
 
     /** Revalidates the request's token. It was valid when the head arrived, but that may be long ago. */
@@ -33,27 +35,50 @@ final class RequestSettings {
         if (before.isCurrent()) {
             return before;
         }
-        Credentials credentials = connection.server().router().credentials();
-        Reply.Failure refusal = RestErrors.UNAUTHORIZED;
         try {
-            Optional<Access> now = credentials.reopened(before);
-            if (now.isPresent()) {
-                return now.get();
-            }
+            Access now = connection
+                    .server()
+                    .router()
+                    .credentials()
+                    .reopened(before)
+                    .orElseThrow(() -> unauthorized(request.origin(), connection));
+            checkOrigin(now, request.origin(), connection);
+            return now;
         } catch (CommandException unavailable) {
-            refusal = unavailable.reply();
+            connection.closeAfterCurrentRequest();
+            throw RestException.of(unavailable.reply());
+        } catch (RestException refused) {
+            connection.closeAfterCurrentRequest();
+            throw refused;
         }
-        audit(refusal, request.origin(), connection);
-        connection.closeAfterCurrentRequest();
-        throw new RestException(RestErrors.statusOf(refusal), refusal.line());
     }
 
-    /** Audits a failed authentication. The path is omitted, because it contains keys and values. */
-    static void audit(Reply.Failure refusal, ClientOrigin origin, RestConnection connection) {
-        if (refusal.equals(RestErrors.UNAUTHORIZED)) {
-            Audit audit = connection.server().router().counters().audit();
-            audit.record(AuditEvent.deniedLogin("", origin.addressText(), "HTTP request"));
+    /** Throws if the database refuses the client although its credential is valid. */
+    static void checkOrigin(Access access, ClientOrigin origin, RestConnection connection) throws RestException {
+        Optional<Refusal> refusal =
+                origin.refusal(access.database(), access.definition().access());
+        if (refusal.isPresent()) {
+            audit(origin.denied(access, AUDITED_AS, refusal.get()), connection);
+            throw refusal.get() == Refusal.UNSIGNED
+                    ? new RestException(HttpResponseStatus.UNAUTHORIZED, RestErrors.NEEDS_SIGNATURE)
+                    : RestException.of(RestErrors.UNAUTHORIZED);
         }
+    }
+
+    /** Audits a failed authentication, and returns its error. */
+    static RestException unauthorized(ClientOrigin origin, RestConnection connection) {
+        audit(AuditEvent.deniedLogin("", origin.addressText(), AUDITED_AS), connection);
+        return RestException.of(RestErrors.UNAUTHORIZED);
+    }
+
+    /** Audits a signature that is invalid whichever key made it. */
+    static void auditInvalidSignature(ClientOrigin origin, RestConnection connection) {
+        AuditEvent denied = AuditEvent.deniedLogin("", origin.addressText(), AUDITED_AS);
+        audit(denied.ended(denied.result(), "invalid signature"), connection);
+    }
+
+    private static void audit(AuditEvent event, RestConnection connection) {
+        connection.server().router().counters().audit().record(event);
     }
 
     /** Sets the consistency level of this request's reads, and the session token that they must cover. */

@@ -15,6 +15,7 @@ import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.parse.RequestParser;
+import io.meridian.rest.signature.SignatureVerifier;
 import io.meridian.rest.transport.BodyBudget;
 import io.meridian.rest.transport.ConnectionRejector;
 import io.meridian.rest.transport.Http1Wire;
@@ -70,6 +71,7 @@ public final class RestServer implements AutoCloseable {
     private final Map<EventLoop, JsonReplies> writers = new ConcurrentHashMap<>();
     private final Map<EventExecutor, OpenEventStreams> eventStreams = new ConcurrentHashMap<>();
     private final ClientOrigins origins;
+    private final SignatureVerifier signatures;
     private final ClientPort port;
     // The connections' event loops read this, so it is set before they are notified.
     private volatile State state = State.SERVING;
@@ -152,6 +154,7 @@ public final class RestServer implements AutoCloseable {
         this.routes = BuiltInRoutes.of(health).and(routes);
         this.resp = resp;
         this.origins = origins;
+        this.signatures = new SignatureVerifier(router);
         this.port = new ClientPort(
                 new ServerBootstrap()
                         .group(loops)
@@ -250,6 +253,10 @@ public final class RestServer implements AutoCloseable {
 
     ClientOrigins origins() {
         return origins;
+    }
+
+    SignatureVerifier signatures() {
+        return signatures;
     }
 
     Routes routes() {

@@ -73,10 +73,16 @@ public final class RestFixture implements AutoCloseable {
     }
 
     private RestFixture(SingleNode node, RestLimits limits, LongSupplier nanoTime, ClientTls tls) {
-        this(node, limits, nanoTime, tls, Routes.NONE);
+        this(node, limits, nanoTime, tls, Routes.NONE, ClientOrigins.DIRECT);
     }
 
-    private RestFixture(SingleNode node, RestLimits limits, LongSupplier nanoTime, ClientTls tls, Routes routes) {
+    private RestFixture(
+            SingleNode node,
+            RestLimits limits,
+            LongSupplier nanoTime,
+            ClientTls tls,
+            Routes routes,
+            ClientOrigins origins) {
         this.node = node;
         try {
             server = new RestServer(
@@ -92,7 +98,7 @@ public final class RestFixture implements AutoCloseable {
                     loops,
                     Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
                     tls,
-                    ClientOrigins.DIRECT,
+                    origins,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (BindException e) {
             throw new AssertionError(e);
@@ -106,7 +112,19 @@ public final class RestFixture implements AutoCloseable {
 
     /** Starts a server with additional routes. */
     static RestFixture with(Routes routes) {
-        return new RestFixture(SingleNode.locked(), limits(60_000, 60_000), System::nanoTime, ClientTls.NONE, routes);
+        return new RestFixture(
+                SingleNode.locked(),
+                limits(60_000, 60_000),
+                System::nanoTime,
+                ClientTls.NONE,
+                routes,
+                ClientOrigins.DIRECT);
+    }
+
+    /** Starts a server with trusted proxies or a wildcard domain. */
+    static RestFixture with(ClientOrigins origins) {
+        return new RestFixture(
+                SingleNode.locked(), limits(60_000, 60_000), System::nanoTime, ClientTls.NONE, Routes.NONE, origins);
     }
 
     /** Starts a server with TLS. */

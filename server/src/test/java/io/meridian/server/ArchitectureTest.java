@@ -64,7 +64,7 @@ final class ArchitectureTest {
 
             resp
 
-            rest.message rest.parse rest.transport rest.events rest
+            rest.message rest.signature rest.parse rest.transport rest.events rest
 
             control.common control.operation control.doctor control.identity control.controller control.migration
             control.move control.replay control.backup

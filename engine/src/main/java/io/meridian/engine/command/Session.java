@@ -112,6 +112,9 @@ public interface Session {
         /** ACL RESTTOKEN: a user's token for the REST API; empty for a wrong password or an unknown user. */
         Optional<String> restToken(Bytes user, Bytes password);
 
+        /** ACL SIGNINGKEY: the id and the secret of a user's signing key; empty like {@link #restToken}. */
+        Optional<Reply> signingKey(Bytes user, Bytes password);
+
         /** ACL LOG: the commands and logins that this node denied to clients of this database, newest first. */
         Reply aclLog(int count);
 

@@ -4,6 +4,7 @@ package io.meridian.engine.family;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.family.acl.AclCommands;
+import io.meridian.engine.family.acl.SignatureCommands;
 import io.meridian.engine.family.bitmap.BitmapCommands;
 import io.meridian.engine.family.cluster.ClusterCommands;
 import io.meridian.engine.family.connection.ConnectionCommands;
@@ -73,6 +74,7 @@ public final class AllCommands {
     public static final CommandTable TABLE = new CommandTable(
             Stream.of(
                             AclCommands.of(AllCommands::table, Unsupported::has), // one per line, as above
+                            SignatureCommands.ALL, //
                             BitmapCommands.ALL, //
                             ClusterCommands.ALL, //
                             CommandCommands.ALL, //

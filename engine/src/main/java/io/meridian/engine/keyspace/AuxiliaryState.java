@@ -8,6 +8,7 @@ import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.IdempotencyTable;
 import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.MetadataDocument;
+import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
@@ -41,6 +42,7 @@ public final class AuxiliaryState {
     private static final int IMPORT = 6;
     private static final int OWNERSHIP = 7;
     private static final int SUBSCRIBERS = 8;
+    private static final int NONCES = 20;
 
     private final MemoryAccount memory;
     private final LongConsumer reserveMemory;
@@ -53,6 +55,7 @@ public final class AuxiliaryState {
     private final TreeMap<Integer, AclUsers> users = new TreeMap<>();
     private final TreeMap<Integer, IdempotencyTable> idempotencyTables = new TreeMap<>();
     private final TreeMap<Integer, UsageByDay> usages = new TreeMap<>();
+    private final TreeMap<Integer, NonceTable> nonceTables = new TreeMap<>();
     private MetadataDocument metadata = MetadataDocument.NONE;
     private final TreeMap<Integer, ImportProgress> imports = new TreeMap<>();
     private Map<Integer, AclUsers> frozenUsers = Collections.emptyMap();
@@ -103,6 +106,7 @@ public final class AuxiliaryState {
             changedUsers.add(database);
             usages.remove(database);
             imports.remove(database);
+            Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
         if (shared) {
             scriptsToChange(database).clearAll();
@@ -164,6 +168,15 @@ public final class AuxiliaryState {
         return idempotencyTables.computeIfAbsent(database, _ -> new IdempotencyTable(memory));
     }
 
+    /** The signatures of a database's recent signed requests; empty if it has never had one. */
+    Optional<NonceTable> nonces(int database) {
+        return Optional.ofNullable(nonceTables.get(database)).filter(table -> !table.isEmpty());
+    }
+
+    NonceTable noncesToChange(int database) {
+        return nonceTables.computeIfAbsent(database, _ -> new NonceTable(memory));
+    }
+
     /** A database's usage counters, for reading only. */
     UsageByDay usage(int database) {
         return usages.getOrDefault(database, UsageByDay.NONE);
@@ -200,7 +213,7 @@ public final class AuxiliaryState {
      * <pre>
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
-     *           | 8 subscribers
+     *           | 8 subscribers | 20 nonces
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -221,12 +234,14 @@ public final class AuxiliaryState {
         scripts.values().removeIf(ScriptCache::isEmpty);
         users.values().removeIf(AclUsers::isEmpty);
         idempotencyTables.values().removeIf(IdempotencyTable::isEmpty);
+        nonceTables.values().removeIf(NonceTable::isEmpty);
         List<Frozen> all = new ArrayList<>();
         scripts.forEach((database, texts) -> all.add(new Frozen(SCRIPTS, database, texts.frozen()::writeTo)));
         users.forEach((database, changed) -> all.add(new Frozen(USERS, database, changed.copy()::writeTo)));
         idempotencyTables.forEach(
                 (database, kept) -> all.add(new Frozen(IDEMPOTENCY_KEYS, database, kept.frozen()::writeTo)));
         usages.forEach((database, used) -> all.add(new Frozen(USAGE, database, used.copy()::writeTo)));
+        nonceTables.forEach((database, nonces) -> all.add(new Frozen(NONCES, database, nonces.frozen())));
         MetadataDocument kept = metadata;
         if (kept.version() > 0) {
             all.add(new Frozen(METADATA, 0, out -> {
@@ -254,6 +269,7 @@ public final class AuxiliaryState {
                 case USERS -> users(database, AclUsers.readFrom(in));
                 case IDEMPOTENCY_KEYS -> idempotencyTableToChange(database).addFrom(in, 0);
                 case USAGE -> usages.put(database, UsageByDay.readFrom(in));
+                case NONCES -> noncesToChange(database).replace(in);
                 case METADATA ->
                     metadata = new MetadataDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));

@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.value.Value;
@@ -137,6 +138,9 @@ public interface Keyspace extends KeyspaceView {
 
     /** The database's usage counters, for a replicated change. */
     UsageByDay usageToChange();
+
+    /** The signatures of the database's recent signed requests, for a replicated change. */
+    NonceTable noncesToChange();
 
     /** The steps that move the database's keys into or out of this group. */
     MoveSteps moveSteps();

@@ -22,6 +22,7 @@ import java.util.Queue;
  *       | 1 number:u8 key:bytes expiry:i64 value       see ValueTypes
  *       | 2 scripts | 3 users | 4 usage                as in a snapshot
  *       | 5 idempotency keys                           as in a snapshot, but added to the existing ones
+ *       | 20 nonces                                    as in a snapshot
  * </pre>
  */
 final class MovedBatch {
@@ -31,6 +32,7 @@ final class MovedBatch {
     static final int USERS = 3;
     static final int USAGE = 4;
     static final int IDEMPOTENCY_KEYS = 5;
+    static final int NONCES = 20;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
     private static final long EXPIRY_MAX = Long.MAX_VALUE / 2;
@@ -70,6 +72,7 @@ final class MovedBatch {
                 case SCRIPTS -> keys.auxiliary().scriptsToChange(database).replace(in);
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
+                case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
                 case IDEMPOTENCY_KEYS ->
                     keys.auxiliary().idempotencyTableToChange(database).addFrom(in, shiftMillis);
                 default -> throw new CorruptBytesException("unknown item kind " + kind + " in a batch of moved keys");

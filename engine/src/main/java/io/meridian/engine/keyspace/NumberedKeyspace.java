@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
@@ -239,6 +240,12 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     public UsageByDay usageToChange() {
         requireMain();
         return keys.auxiliary().usageToChange(database);
+    }
+
+    @Override
+    public NonceTable noncesToChange() {
+        requireMain();
+        return keys.auxiliary().noncesToChange(database);
     }
 
     @Override

@@ -213,6 +213,7 @@ public final class OutboundKeys {
         if (!from.main().equals(to.main())) {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
             batch.add(MovedBatch.USAGE, auxiliary.usage(database).copy()::writeTo);
+            auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
         }
         long since = takenAnswersMillis;
         auxiliary

@@ -12,6 +12,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.acl.SignatureCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.family.dump.RdbExport;
@@ -200,6 +201,26 @@ class MoveTest {
                 us.write(line);
             }
         }
+    }
+
+    @Test
+    void aSignatureStaysUsedAfterTheMove() {
+        Args early = SignatureCommands.claimLine(900, 1, 900);
+        Args late = SignatureCommands.claimLine(1_000, 2, 1_000);
+        us.write(early);
+        OutboundKeys outbound = begin(MOVED);
+        copy(outbound);
+        assertThat(us.write(late)).isEqualTo(Reply.Bulk.of("ACCEPTED"));
+        assertThat(eu.write(late)).isEqualTo(Errors.KEYS_MOVING);
+
+        end(outbound, MOVED);
+        assertThat(us.write(SignatureCommands.claimLine(1_000, 3, 1_000))).isEqualTo(Errors.KEYS_MOVING);
+        us.tidy(MOVED);
+        eu.restart();
+
+        assertThat(eu.write(early)).isEqualTo(Reply.Bulk.of("EXPIRED"));
+        assertThat(eu.write(late)).isEqualTo(Reply.Bulk.of("REPLAYED"));
+        assertThat(us.state.memoryBytes()).isZero();
     }
 
     @Test

@@ -171,6 +171,11 @@ public final class FakeSession
     }
 
     @Override
+    public Optional<Reply> signingKey(Bytes user, Bytes password) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<String> restToken(Bytes of, Bytes password) {
         return Optional.of("token of " + of).filter(_ -> password.equals(SECRET));
     }

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,16 +54,32 @@ public final class Credentials {
     private static final Reply.Failure BAD_NAME =
             new Reply.Failure("ERR Usernames can't contain '+' or '/': a login name has the form database/user+level");
 
+    private static final Reply.Failure NO_SIGNATURES =
+            new Reply.Failure("ERR signed requests are not available: this node has no signatures.secret");
+
+    /** Each of a user's passwords has its own signing key, and a signature is checked against the newest ones. */
+    private static final int SIGNING_KEYS_MAX = 8;
+
+    private static final Reply.Failure CANNOT_SIGN = new Reply.Failure("ERR only the newest " + SIGNING_KEYS_MAX
+            + " passwords of a user with a name in printable ASCII have signing keys");
+
     /** A password of this length is assumed to be unguessable. ACL GENPASS creates longer ones. */
     private static final int STRONG_BYTES = 32;
 
     private final Catalog catalog;
     private final CommandTable commands;
+    private final Optional<SigningKeys> signingKeys;
     private final ActiveUsers users;
     private final PasswordIndex passwords = new PasswordIndex();
     private final Set<String> configuredNames;
 
+    /** Creates the credentials of a node that accepts no signed requests. */
     public Credentials(Catalog catalog, CommandTable commands) {
+        this(catalog, commands, Optional.empty());
+    }
+
+    public Credentials(Catalog catalog, CommandTable commands, Optional<SigningKeys> signingKeys) {
+        this.signingKeys = signingKeys;
         this.catalog = catalog;
         this.commands = commands;
         this.users = new ActiveUsers(catalog);
@@ -91,6 +108,11 @@ public final class Credentials {
      * contain an unescaped equals sign.
      */
     public Optional<Access> open(Bytes user, Bytes password) {
+        return open(user, password, _ -> true);
+    }
+
+    /** Like {@link #open(Bytes, Bytes)}, but an access that is not admitted fails exactly like a wrong password. */
+    public Optional<Access> open(Bytes user, Bytes password, Predicate<Access> isAdmitted) {
         String name = user.toString();
         int plus = name.indexOf('+');
         Optional<Consistency> level = Optional.empty();
@@ -104,7 +126,7 @@ public final class Credentials {
                 refusal = String.valueOf(unknown.getMessage());
             }
         }
-        Optional<Access> opened = find(name, password, level);
+        Optional<Access> opened = find(name, password, level).filter(isAdmitted);
         // Report a bad level only after successful authentication, or the error would suggest that a wrong password was
         // right.
         if (opened.isPresent() && !refusal.isEmpty()) {
@@ -389,6 +411,57 @@ public final class Credentials {
                     return TOKEN_PREFIX
                             + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
                 });
+    }
+
+    /** Empty if this node has no secret from which to derive them. */
+    public Optional<SigningKeys> signingKeys() {
+        return signingKeys;
+    }
+
+    /** A user's signing key; empty if the password is wrong or the user does not exist. */
+    public Optional<SigningKey> signingKey(int database, Bytes user, Bytes password) {
+        SigningKeys keys = signingKeys.orElseThrow(() -> new CommandException(NO_SIGNATURES));
+        String digest = AclUser.digestOf(password);
+        return users.of(database)
+                .flatMap(of -> byPassword(of, user, digest, Optional.empty()).map(access -> {
+                    if (!signingDigests(of, user).contains(digest)
+                            || !access.user().chars().allMatch(c -> c >= ' ' && c < 127)) {
+                        throw new CommandException(CANNOT_SIGN);
+                    }
+                    return keys.of(database, access.database(), access.user(), digest);
+                }));
+    }
+
+    /**
+     * Authenticates by a signature. Throws CommandException like {@link #open(Bytes)}.
+     *
+     * @param keyId {@code database/user}
+     * @param hasSigned whether the signature was made with this key
+     */
+    public Optional<Access> openSigned(String keyId, Predicate<SigningKey> hasSigned) {
+        int slash = keyId.indexOf('/');
+        SigningKeys keys = signingKeys.orElse(null);
+        if (slash < 0 || keys == null) {
+            return Optional.empty();
+        }
+        String database = keyId.substring(0, slash);
+        String name = keyId.substring(slash + 1);
+        Bytes user = Bytes.of(name);
+        return catalog.find(database)
+                .map(users::of)
+                .flatMap(of -> orNotLoaded(
+                        of,
+                        () -> signingDigests(of, user).stream()
+                                .filter(digest -> hasSigned.test(keys.of(of.id(), database, name, digest)))
+                                .findFirst()
+                                .flatMap(digest -> byPassword(of, user, digest, Optional.empty()))));
+    }
+
+    private static List<String> signingDigests(DatabaseUsers of, Bytes name) {
+        AclUser user = of.current().all().get(name);
+        return user == null
+                ? List.of()
+                : user.passwords().reversed().stream().limit(SIGNING_KEYS_MAX).toList();
     }
 
     /** Whether any user has a password; false only if the anonymous database is the only one and has none. */

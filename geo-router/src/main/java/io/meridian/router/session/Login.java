@@ -15,8 +15,11 @@ import io.meridian.engine.command.Spec;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.AclLog.Denied;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.acl.SigningKey;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.ClientState;
+import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RouterErrors;
@@ -29,10 +32,12 @@ import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.stats.Incident;
 import io.meridian.router.stats.Traffic;
 import io.meridian.router.tracking.TrackedKeys;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +60,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private final Supplier<Transactions> transactions;
     private final Runnable disconnect;
     private final Frontend frontend;
+    private final Connection connection;
     private final ClientState clientState;
     private final ReadConsistency consistency;
     private final Subscriptions subscriptions;
@@ -70,6 +76,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private boolean isRevoked;
     // The command that started an HTTP client's event stream; null if there is none.
     private @Nullable Args streamCommand;
+    // The internal command that the frontend may run; null if it has never run one.
+    private @Nullable Args permitted;
 
     /**
      * @param transactions the session's, which are constructed after this object
@@ -84,6 +92,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
             Runnable disconnect) {
         this.context = parts.client().node();
         this.frontend = frontend;
+        this.connection = parts.client().connection();
         this.clientState = parts.client().clientState();
         this.routing = parts.routing();
         this.consistency = parts.consistency();
@@ -102,8 +111,13 @@ public final class Login implements Session.Authentication, Multi.Guard {
         return frontend;
     }
 
-    /** Switches to the access that a credential grants. A change of database resets the session's minimum indexes. */
-    public void admit(Optional<Access> opened) {
+    /**
+     * Switches to the access that a credential grants, or to none if its database refuses the client's origin. A change
+     * of database resets the session's minimum indexes.
+     */
+    public void admit(Optional<Access> granted) {
+        Optional<Access> opened =
+                granted.isPresent() && originRefusal(granted.get()).isPresent() ? Optional.empty() : granted;
         Access before = access;
         Access now = opened.orElse(null);
         if (now == null || before == null || before.databaseId() != now.databaseId()) {
@@ -125,6 +139,18 @@ public final class Login implements Session.Authentication, Multi.Guard {
             consistency.useDefault(now.levelFor(frontend));
         }
         tracking.authenticated(line -> check(context.commands().require(line), line));
+    }
+
+    private Optional<ClientOrigin.Refusal> originRefusal(Access to) {
+        return connection.origin().refusal(to.database(), to.definition().access());
+    }
+
+    /** Whether the database accepts the client's origin. A refusal is audited. */
+    private boolean acceptsOrigin(Access to, String what) {
+        Optional<ClientOrigin.Refusal> refusal = originRefusal(to);
+        refusal.ifPresent(
+                why -> recorder.counters().audit().record(connection.origin().denied(to, what, why)));
+        return refusal.isEmpty();
     }
 
     /** Whether the session's user was found before this node had loaded the users. */
@@ -155,6 +181,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
             usersDeadlineNanos = null;
         }
         if (now.isEmpty()
+                || !acceptsOrigin(now.get(), "open connection")
                 || !subscriptions.areAllowed(now.get().permissions())
                 || (streamCommand != null && !mayStream(now.get(), streamCommand))) {
             isRevoked = true;
@@ -246,9 +273,20 @@ public final class Login implements Session.Authentication, Multi.Guard {
         return command.has(Flag.NO_AUTH) || command.has(Flag.DIAGNOSTIC) || command.has(Flag.FRAMES_TRANSACTION);
     }
 
+    /** Lets this very object pass {@link #check}, although clients cannot run its command. */
+    public void permit(Args internal) {
+        permitted = internal;
+    }
+
+    // A client must not pass by sending equal arguments.
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isPermitted(Args args) {
+        return args == permitted;
+    }
+
     /** Throws if the session may not run the command. */
     public void check(Command command, Args args) {
-        if (command.spec().has(Flag.FROM_NODES)) {
+        if (command.spec().has(Flag.FROM_NODES) && !isPermitted(args)) {
             throw CommandTable.unknownSubcommand(args);
         }
         // Check this first: a change of the users applies to every later command.
@@ -270,7 +308,9 @@ public final class Login implements Session.Authentication, Multi.Guard {
             // Neither the local replica nor a leader has supplied the users.
             throw new CommandException(RouterErrors.noLeader(route().view()));
         }
-        if (!now.permissions().allowsEverything() && !transactions.get().isImpliedExec(command)) {
+        if (!now.permissions().allowsEverything()
+                && !isPermitted(args)
+                && !transactions.get().isImpliedExec(command)) {
             Optional<Denial> denial =
                     denial(command.spec(), args, transactions.get().isOpen() ? IN_TRANSACTION : TOP_LEVEL);
             if (denial.isPresent()) {
@@ -351,10 +391,16 @@ public final class Login implements Session.Authentication, Multi.Guard {
 
     @Override
     public Reply authenticate(Bytes user, Bytes secret) {
-        Optional<Access> opened = credentials.open(user, secret);
+        AtomicBoolean isValid = new AtomicBoolean();
+        Optional<Access> opened = credentials.open(user, secret, found -> {
+            isValid.set(true);
+            return acceptsOrigin(found, "AUTH");
+        });
         lookupDeadlineNanos = null;
         if (opened.isEmpty()) {
-            recorder.audit().deniedLogin(credentials.knownUser(user), "AUTH");
+            if (!isValid.get()) {
+                recorder.audit().deniedLogin(credentials.knownUser(user), "AUTH");
+            }
             access().ifPresent(now ->
                     recordDenial(new Denied(now.databaseId(), "auth", TOP_LEVEL, Bytes.of("AUTH"), user.toString())));
             recorder.counters().count(Incident.DENIED_AUTH);
@@ -373,10 +419,23 @@ public final class Login implements Session.Authentication, Multi.Guard {
     public Optional<String> restToken(Bytes user, Bytes password) {
         Optional<String> token = credentials.restToken(databaseId(), user, password);
         if (token.isEmpty()) {
-            recorder.audit().deniedLogin(credentials.knownUser(user), "ACL RESTTOKEN");
-            recordDenial(new Denied(databaseId(), "auth", TOP_LEVEL, Bytes.of("RESTTOKEN"), user.toString()));
+            deniedPassword(user, "RESTTOKEN");
         }
         return token;
+    }
+
+    @Override
+    public Optional<Reply> signingKey(Bytes user, Bytes password) {
+        Optional<SigningKey> key = credentials.signingKey(databaseId(), user, password);
+        if (key.isEmpty()) {
+            deniedPassword(user, "SIGNINGKEY");
+        }
+        return key.map(found -> new Reply.Array(List.of(Reply.Bulk.of(found.id()), Reply.Bulk.of(found.secret()))));
+    }
+
+    private void deniedPassword(Bytes user, String subcommand) {
+        recorder.audit().deniedLogin(credentials.knownUser(user), "ACL " + subcommand);
+        recordDenial(new Denied(databaseId(), "auth", TOP_LEVEL, Bytes.of(subcommand), user.toString()));
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.meridian.router.testing;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.AccessPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
@@ -14,6 +15,8 @@ import io.meridian.metadata.RegionId;
 import io.meridian.metadata.User;
 import io.meridian.router.Router;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.acl.SigningKeys;
+import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.route.Peers;
@@ -22,6 +25,8 @@ import io.meridian.router.token.SessionTokens;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The only node, "us-1", of a cluster with one region, "us": a router on top of one {@link EngineReplica}. */
 public final class SingleNode implements AutoCloseable {
@@ -48,6 +53,7 @@ public final class SingleNode implements AutoCloseable {
 
     private final EngineReplica replica;
     private final Router router;
+    private final Set<String> denials = ConcurrentHashMap.newKeySet();
 
     private SingleNode(Optional<String> anonymous, int queueBytesMax, long requestBudgetBytes, CommandTable commands) {
         this(credentials(anonymous), queueBytesMax, requestBudgetBytes, commands);
@@ -63,7 +69,7 @@ public final class SingleNode implements AutoCloseable {
                 credentials,
                 new NoPeers(),
                 new RouterHost(commands),
-                new Counters(commands),
+                new Counters(commands, this::audit, Optional.empty()),
                 tokens(),
                 new BlockedClients(System::nanoTime, 1 << 24),
                 new LongReads());
@@ -122,7 +128,8 @@ public final class SingleNode implements AutoCloseable {
                                         List.of(user("default", TOKEN, false), user("reader", READER_TOKEN, true))),
                                 database("other", 1, Quota.NONE, List.of(user("default", OTHER_TOKEN, false)))),
                         anonymous),
-                AllCommands.TABLE);
+                AllCommands.TABLE,
+                Optional.of(new SigningKeys(AccessToken.of("the-signing-secret"), "test")));
     }
 
     /** The peers of a node that has none. */
@@ -132,6 +139,38 @@ public final class SingleNode implements AutoCloseable {
 
     public Router router() {
         return router;
+    }
+
+    private void audit(AuditEvent event) {
+        if (event.result() == AuditEvent.Result.DENIED) {
+            denials.add(String.join(
+                    " ", event.database(), event.who(), event.withoutPort().from(), event.reason()));
+        }
+    }
+
+    /** The distinct denials in the audit log, each as "database user host reason". */
+    public Set<String> denials() {
+        return denials;
+    }
+
+    /** Changes the access policy of database "main" while the node runs. */
+    public void restrict(AccessPolicy policy) {
+        Database main = router.catalog().find("main").orElseThrow();
+        router.catalog()
+                .put(new Database(
+                        main.name(),
+                        main.id(),
+                        main.placement(),
+                        main.resp(),
+                        main.rest(),
+                        main.maxMemory(),
+                        main.maxMemoryPolicy(),
+                        main.quota(),
+                        main.users(),
+                        policy,
+                        main.time(),
+                        main.sleepAfter(),
+                        main.record()));
     }
 
     public EngineReplica replica() {

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 public final class RestErrors {
     public static final Reply.Failure UNAUTHORIZED = new Reply.Failure("WRONGPASS invalid or missing auth token. See"
             + " https://docs.upstash.com/redis/troubleshooting/http_unauthorized for details.");
+    public static final String NEEDS_SIGNATURE = "NOAUTH this database accepts only signed REST requests";
     public static final String NULL_ARGUMENT = "ERR null args are not supported";
     public static final String EMPTY_COMMAND = "ERR empty command";
     public static final String EMPTY_PIPELINE_COMMAND = "ERR empty pipeline command";

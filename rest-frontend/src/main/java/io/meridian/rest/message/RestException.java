@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.message;
 
+import io.meridian.engine.Reply;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Rejects a request before any of its commands has run. */
@@ -14,6 +15,11 @@ public final class RestException extends Exception {
         super(line, null, false, false);
         this.status = status;
         this.line = line;
+    }
+
+    /** An error with its usual status. */
+    public static RestException of(Reply.Failure failure) {
+        return new RestException(RestErrors.statusOf(failure), failure.line());
     }
 
     public static RestException badRequest(String line) {

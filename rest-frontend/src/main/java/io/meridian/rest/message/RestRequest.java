@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param query without the question mark; empty if there is none
  * @param access the access that the token grants, for a request that carries commands
  * @param origin where an authenticated request comes from
+ * @param signature of a signed request; otherwise null
  * @param keepAlive whether the connection stays open after the response
  * @param isHttp10 whether the request is HTTP/1.0, where keep-alive must be confirmed by a header
  * @param refusal the response to a rejected request; otherwise null
@@ -38,6 +39,7 @@ public record RestRequest(
         Body body,
         Optional<Access> access,
         ClientOrigin origin,
+        @Nullable Signature signature,
         boolean keepAlive,
         boolean isHttp10,
         @Nullable RestResponse refusal,
@@ -62,8 +64,16 @@ public record RestRequest(
         }
     }
 
+    /**
+     * What is needed to check that a valid signature is used only once, and in time.
+     *
+     * @param fingerprint its first 64 bits
+     */
+    public record Signature(long createdSeconds, long expiresSeconds, long fingerprint) {}
+
     /** Creates an authenticated request from its head. The body is added later. */
-    public static RestRequest of(HttpRequest request, Optional<Access> access, ClientOrigin origin) {
+    public static RestRequest of(
+            HttpRequest request, Optional<Access> access, ClientOrigin origin, @Nullable Signature signature) {
         return new RestRequest(
                 request.method(),
                 RequestTarget.path(request.uri()),
@@ -72,6 +82,7 @@ public record RestRequest(
                 Body.EMPTY,
                 access,
                 origin,
+                signature,
                 HttpUtil.isKeepAlive(request),
                 request.protocolVersion().equals(HttpVersion.HTTP_1_0),
                 null,
@@ -100,6 +111,7 @@ public record RestRequest(
                 Body.EMPTY,
                 Optional.empty(),
                 ClientOrigin.UNKNOWN,
+                null,
                 HttpUtil.isKeepAlive(request),
                 request.protocolVersion().equals(HttpVersion.HTTP_1_0),
                 null,
@@ -124,6 +136,7 @@ public record RestRequest(
                         new Body(content),
                         access,
                         origin,
+                        signature,
                         keepAlive,
                         isHttp10,
                         refusal,
@@ -132,7 +145,7 @@ public record RestRequest(
 
     public RestRequest routedTo(Call accepted) {
         return new RestRequest(
-                method, path, query, headers, body, access, origin, keepAlive, isHttp10, refusal, accepted);
+                method, path, query, headers, body, access, origin, signature, keepAlive, isHttp10, refusal, accepted);
     }
 
     /** Whether the client presented valid credentials, which entitles it to more memory. */
@@ -142,7 +155,18 @@ public record RestRequest(
 
     public RestRequest withoutBody() {
         return new RestRequest(
-                method, path, query, headers, Body.EMPTY, access, origin, keepAlive, isHttp10, refusal, call);
+                method,
+                path,
+                query,
+                headers,
+                Body.EMPTY,
+                access,
+                origin,
+                signature,
+                keepAlive,
+                isHttp10,
+                refusal,
+                call);
     }
 
     /** Returns this request as a rejected one, which is the last of its connection. */
@@ -155,6 +179,7 @@ public record RestRequest(
                 Body.EMPTY,
                 Optional.empty(),
                 ClientOrigin.UNKNOWN,
+                null,
                 false,
                 false,
                 response,
@@ -171,6 +196,7 @@ public record RestRequest(
                 Body.EMPTY,
                 Optional.empty(),
                 ClientOrigin.UNKNOWN,
+                null,
                 false,
                 false,
                 refusal,

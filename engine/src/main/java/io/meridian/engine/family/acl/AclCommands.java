@@ -355,6 +355,8 @@ public final class AclCommands {
                 "    No effect: every user change is on disk before it is acknowledged.",
                 "SETUSER <username> <rule> [<rule> ...]",
                 "    Create or modify a user.",
+                "SIGNINGKEY <username> <password>",
+                "    Return the id and the secret of a user's key for signed REST requests.",
                 "USERS",
                 "    List all user names.",
                 "WHOAMI",
