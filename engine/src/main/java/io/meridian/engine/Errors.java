@@ -44,6 +44,13 @@ public final class Errors {
     public static final Reply.Failure KEYS_MOVING =
             FailureKind.TRYAGAIN.failure("the keys are moving to another group, nothing was applied");
 
+    /** The error for any access to a database that its group has dropped. */
+    public static final Reply.Failure DATABASE_DELETED = new Reply.Failure("ERR the database has been deleted");
+
+    /** The error for a write to a created database that its group has not opened, or has lost in a failover. */
+    public static final Reply.Failure DATABASE_NOT_OPEN =
+            FailureKind.TRYAGAIN.failure("the database is not open in its group yet, nothing was applied");
+
     /** The error for a command that would need several groups at once. */
     public static final Reply.Failure CROSS_REGION =
             FailureKind.CROSSREGION.failure("Keys in request don't have the same home");

@@ -36,6 +36,7 @@ final class LiveCatalogTest {
     private final Catalog catalog = router.catalog();
 
     LiveCatalogTest() {
+        catalog.onChange(change -> replica.open(change.id()));
         catalog.put(CreatedDatabases.of(SHOP));
         catalog.put(CreatedDatabases.of(BLOG));
     }

@@ -78,6 +78,13 @@ public final class AclUsers {
         return true;
     }
 
+    /** Forgets all changes to a user, so that it is as configured again. */
+    public void reset(Bytes name) {
+        bytes -= sizeOf(name);
+        changed.remove(name);
+        configuredNames.remove(name);
+    }
+
     private void recordIfConfigured(Map<Bytes, AclUser> configured, Bytes name) {
         if (configured.containsKey(name)) {
             configuredNames.add(name.copy());

@@ -114,8 +114,10 @@ final class Items {
         keys.beginItem(database);
         long unitsBefore = keys.workUnits();
         boolean isFull = keys.budget().isExhausted();
-        Reply reply =
-                switch (item) {
+        Reply refusal = keys.auxiliary().databases().isWritable(database) ? null : refusalOf(item, database);
+        Reply reply = refusal != null
+                ? refusal
+                : switch (item) {
                     case ItemReader.Line line -> executor.write(database, line.number(), line.args(), at, isFull);
                     case Transaction transaction -> apply(transaction, database, at, isFull);
                 };
@@ -126,6 +128,18 @@ final class Items {
             outcomes.endItem(reply);
         }
         return reply;
+    }
+
+    /** The error for an item whose database is dropped or not open; null if it may run all the same. */
+    private @Nullable Reply refusalOf(ItemReader.Content item, int database) {
+        if (keys.auxiliary().databases().isDropped(database)) {
+            return Errors.DATABASE_DELETED;
+        }
+        if (item instanceof ItemReader.Line line
+                && commands.requireAgain(line.args()).spec().has(Flag.BEFORE_OPEN)) {
+            return null;
+        }
+        return keys.partialOwnership(database) == null ? Errors.DATABASE_NOT_OPEN : Errors.KEYS_MOVING;
     }
 
     /** Records the outcomes of later items in this recorder; null stops recording. */

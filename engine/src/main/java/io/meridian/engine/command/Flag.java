@@ -82,6 +82,8 @@ public enum Flag {
      * commands after it might run outside the transaction that the client intended, or inside the one it discarded.
      */
     FRAMES_TRANSACTION,
+    /** Runs in a group where its database is not open, because it may be about to arrive there: a move's step. */
+    BEFORE_OPEN,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

@@ -2,7 +2,8 @@
 /**
  * Replicated records that a database keeps besides its keys: idempotency keys, daily usage and import progress.
  *
- * <p>The metadata group's document is here too. Start reading at {@link io.meridian.engine.database.IdempotencyTable}.
+ * <p>The metadata group's document and records are here too, and each group's copies of those records.
+ * Start reading at {@link io.meridian.engine.database.IdempotencyTable}.
  */
 @NullMarked
 package io.meridian.engine.database;

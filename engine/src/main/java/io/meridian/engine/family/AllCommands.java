@@ -6,6 +6,7 @@ import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.family.acl.AclCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
 import io.meridian.engine.family.bitmap.BitmapCommands;
+import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.family.cluster.ClusterCommands;
 import io.meridian.engine.family.connection.ConnectionCommands;
 import io.meridian.engine.family.connection.MeridianCommands;
@@ -76,6 +77,7 @@ public final class AllCommands {
                             AclCommands.of(AllCommands::table, Unsupported::has), // one per line, as above
                             SignatureCommands.ALL, //
                             BitmapCommands.ALL, //
+                            CatalogCommands.ALL, //
                             ClusterCommands.ALL, //
                             CommandCommands.ALL, //
                             ConnectionCommands.ALL, //

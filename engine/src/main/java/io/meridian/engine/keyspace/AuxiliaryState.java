@@ -3,23 +3,31 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.IdempotencyTable;
 import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.database.NonceTable;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptCache;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -29,8 +37,8 @@ import java.util.function.LongConsumer;
 /**
  * A group's replicated state other than keys.
  *
- * <p>Per database this is scripts, users, idempotency keys, usage, subscriber counts, import progress and key
- * ownership; the metadata group also has the cluster metadata. Changed under the group's exclusive lock, read under its
+ * <p>Per database this is scripts, users, idempotency keys, usage, subscriber counts, import progress, key
+ * ownership and the copy of its record; the metadata group also has the cluster metadata and the records. Changed under the group's exclusive lock, read under its
  * shared lock.
  */
 public final class AuxiliaryState {
@@ -42,13 +50,21 @@ public final class AuxiliaryState {
     private static final int IMPORT = 6;
     private static final int OWNERSHIP = 7;
     private static final int SUBSCRIBERS = 8;
+    private static final int RECORDS = 9;
+    private static final int RECORD_COPY = 10;
+    private static final int DROPPED_IDS = 11;
     private static final int NONCES = 20;
+
+    /** The kinds that the digest of a single database leaves out. */
+    private static final Set<Integer> CATALOG_KINDS = Set.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS);
 
     private final MemoryAccount memory;
     private final LongConsumer reserveMemory;
     private final Effects effects;
     private final KeyOwnerships ownerships;
     private final SubscriberTable subscribers;
+    private final RecordTable records;
+    private final OpenDatabases databases;
     // By database, with no entry for a database that has nothing. The first map is concurrent because functions are
     // counted without the lock.
     private final Map<Integer, ScriptCache> scripts = new ConcurrentSkipListMap<>();
@@ -84,10 +100,21 @@ public final class AuxiliaryState {
         this.effects = effects;
         this.ownerships = new KeyOwnerships(memory);
         this.subscribers = new SubscriberTable(memory::add);
+        this.records = new RecordTable(memory);
+        this.databases = new OpenDatabases(memory);
     }
 
     SubscriberTable subscribers() {
         return subscribers;
+    }
+
+    RecordTable records() {
+        return records;
+    }
+
+    /** The managed databases that are open or dropped here; only {@link DatabaseSteps} changes them. */
+    public OpenDatabases databases() {
+        return databases;
     }
 
     public KeyOwnerships ownerships() {
@@ -95,24 +122,53 @@ public final class AuxiliaryState {
     }
 
     /**
-     * Drops a database's state after its keys have moved away.
+     * Drops a database's state after its keys have moved away or were dropped.
      *
      * @param mainOnly whether to drop the state that only the main group has
      * @param shared whether to drop the state that every group of the database has
      */
     void drop(int database, boolean mainOnly, boolean shared) {
         if (mainOnly) {
-            users.remove(database);
-            changedUsers.add(database);
+            if (users.remove(database) != null) {
+                changedUsers.add(database);
+            }
             usages.remove(database);
             imports.remove(database);
             Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
         if (shared) {
-            scriptsToChange(database).clearAll();
-            idempotencyTableToChange(database).clear();
+            Optional.ofNullable(scripts.remove(database)).ifPresent(ScriptCache::clearAll);
+            Optional.ofNullable(idempotencyTables.remove(database)).ifPresent(IdempotencyTable::clear);
             subscribers.clear(database);
+            databases.close(database);
         }
+    }
+
+    /** The steps that open and drop managed databases, for one mutation. */
+    DatabaseSteps databaseSteps(GroupKeys keys) {
+        return new DatabaseSteps(records, databases, effects, new DatabaseSteps.Contents() {
+            @Override
+            public boolean hasLeft(int database) {
+                KeyOwnership ownership = ownerships.partial(database);
+                return ownership != null
+                        && !ownership.servesAny()
+                        && (ownership.stage() == KeyOwnership.Stage.SETTLED
+                                || ownership.stage() == KeyOwnership.Stage.SWEEPING);
+            }
+
+            @Override
+            public void resetUsers(int database, List<Bytes> names) {
+                if (users.containsKey(database)) {
+                    names.forEach(usersToChange(database)::reset);
+                }
+            }
+
+            @Override
+            public void free(int database) {
+                keys.dropDatabase(database);
+                drop(database, true, true);
+            }
+        });
     }
 
     void users(int database, AclUsers moved) {
@@ -156,7 +212,13 @@ public final class AuxiliaryState {
     public Map<Integer, AclUsers> frozenUsers() {
         if (!changedUsers.isEmpty()) {
             Map<Integer, AclUsers> next = new TreeMap<>(frozenUsers);
-            changedUsers.forEach(database -> next.put(database, users(database).copy()));
+            for (int database : changedUsers) {
+                next.compute(
+                        database,
+                        (_, _) -> users(database).isEmpty()
+                                ? null
+                                : users(database).copy());
+            }
             changedUsers.clear();
             frozenUsers = Collections.unmodifiableMap(next);
         }
@@ -213,7 +275,7 @@ public final class AuxiliaryState {
      * <pre>
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
-     *           | 8 subscribers | 20 nonces
+     *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -224,7 +286,7 @@ public final class AuxiliaryState {
     /** Like {@link #frozen()}, for a single database. */
     public Consumer<ByteWriter> frozen(int database) {
         List<Frozen> own = freeze().stream()
-                .filter(one -> one.kind != METADATA && one.database == database)
+                .filter(one -> !CATALOG_KINDS.contains(one.kind) && one.database == database)
                 .toList();
         return out -> own.forEach(one -> one.writeTo(out));
     }
@@ -256,6 +318,14 @@ public final class AuxiliaryState {
                 .forEach(database -> all.add(new Frozen(OWNERSHIP, database, ownerships.frozen(database))));
         subscribers.encode((database, bytes) ->
                 all.add(new Frozen(SUBSCRIBERS, database, out -> out.raw(bytes, 0, bytes.length))));
+        if (records.revision() > 0) {
+            all.add(new Frozen(RECORDS, 0, records.frozen()::writeTo));
+        }
+        databases.forEach((copy, database) -> all.add(new Frozen(RECORD_COPY, database, copy::writeTo)));
+        BitSet dropped = databases.dropped();
+        if (!dropped.isEmpty()) {
+            all.add(new Frozen(DROPPED_IDS, 0, out -> OpenDatabases.write(dropped, out)));
+        }
         return all;
     }
 
@@ -273,15 +343,20 @@ public final class AuxiliaryState {
                 case METADATA ->
                     metadata = new MetadataDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));
-                case OWNERSHIP -> {
-                    if (database < 0 || database >= GroupKeys.DATABASES_MAX) {
-                        throw new CorruptBytesException("no database has the id " + database);
-                    }
-                    ownerships.readFrom(database, in);
-                }
+                case OWNERSHIP -> ownerships.readFrom(checked(database), in);
                 case SUBSCRIBERS -> subscribers.readFrom(database, in);
+                case RECORDS -> records.readFrom(in);
+                case RECORD_COPY -> databases.put(checked(database), DatabaseCopy.readFrom(in));
+                case DROPPED_IDS -> databases.readDropped(in);
                 default -> throw new CorruptBytesException("unknown kind " + kind + " of auxiliary state");
             }
         }
+    }
+
+    private static int checked(int database) {
+        if (database < 0 || database >= GroupKeys.DATABASES_MAX) {
+            throw new CorruptBytesException("no database has the id " + database);
+        }
+        return database;
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.NonceTable;
+import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.value.Value;
@@ -144,4 +145,7 @@ public interface Keyspace extends KeyspaceView {
 
     /** The steps that move the database's keys into or out of this group. */
     MoveSteps moveSteps();
+
+    /** The steps that open and drop managed databases, and change the cluster's records. */
+    DatabaseSteps databaseSteps();
 }

@@ -3,6 +3,8 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
@@ -174,6 +176,16 @@ public interface KeyspaceView {
 
     /** The database's usage counters, for reading only. */
     UsageByDay usage();
+
+    /** The managed databases of the group, for reading only. */
+    OpenDatabases databases();
+
+    /** The group's key ownership for any database; null if that has never moved. */
+    @Nullable
+    KeyOwnership ownershipOf(int id);
+
+    /** The cluster's records if this is the metadata group, for reading only. */
+    RecordTable records();
 
     /** The subscriber counts of all databases of the group; only a mutation may change them. */
     SubscriberTable subscribers();

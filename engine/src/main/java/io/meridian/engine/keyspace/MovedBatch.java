@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
@@ -23,6 +24,7 @@ import java.util.Queue;
  *       | 2 scripts | 3 users | 4 usage                as in a snapshot
  *       | 5 idempotency keys                           as in a snapshot, but added to the existing ones
  *       | 20 nonces                                    as in a snapshot
+ *       | 6 bringsUsers:u8 copy                        the record of a managed database; see DatabaseCopy
  * </pre>
  */
 final class MovedBatch {
@@ -33,6 +35,7 @@ final class MovedBatch {
     static final int USAGE = 4;
     static final int IDEMPOTENCY_KEYS = 5;
     static final int NONCES = 20;
+    static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
     private static final long EXPIRY_MAX = Long.MAX_VALUE / 2;
@@ -75,6 +78,10 @@ final class MovedBatch {
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
                 case IDEMPOTENCY_KEYS ->
                     keys.auxiliary().idempotencyTableToChange(database).addFrom(in, shiftMillis);
+                case RECORD -> {
+                    boolean bringsUsers = in.u8() == 1;
+                    keys.auxiliary().databaseSteps(keys).receive(database, DatabaseCopy.readFrom(in), bringsUsers);
+                }
                 default -> throw new CorruptBytesException("unknown item kind " + kind + " in a batch of moved keys");
             }
         }

@@ -6,6 +6,8 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
@@ -139,13 +141,21 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** Throws unless this is the database's main group, which has its users. */
     final void requireMain() {
+        requireNotDropped();
         KeyOwnership partial = partialOwnership();
         if (partial != null && !partial.isMain()) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
     }
 
+    private void requireNotDropped() {
+        if (keys.auxiliary().databases().isDropped(database)) {
+            throw new CommandException(Errors.DATABASE_DELETED);
+        }
+    }
+
     private void requireAny() {
+        requireNotDropped();
         KeyOwnership partial = partialOwnership();
         if (partial != null && !partial.servesAny()) {
             throw new CommandException(Errors.KEYS_MOVING);
@@ -154,6 +164,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** The table in which to look up a key; throws if another group serves the key. */
     private NumberedKeys heldFor(Bytes key) {
+        requireNotDropped();
         if (!keys.serves(database, key)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
@@ -203,6 +214,21 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public UsageByDay usage() {
         requireMain();
         return keys.auxiliary().usage(database);
+    }
+
+    @Override
+    public OpenDatabases databases() {
+        return keys.auxiliary().databases();
+    }
+
+    @Override
+    public @Nullable KeyOwnership ownershipOf(int id) {
+        return keys.auxiliary().ownerships().all().get(id);
+    }
+
+    @Override
+    public RecordTable records() {
+        return keys.auxiliary().records();
     }
 
     @Override

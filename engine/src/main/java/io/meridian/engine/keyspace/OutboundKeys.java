@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.ScriptCache;
@@ -214,6 +215,13 @@ public final class OutboundKeys {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
             batch.add(MovedBatch.USAGE, auxiliary.usage(database).copy()::writeTo);
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
+        }
+        DatabaseCopy copy = auxiliary.databases().find(database);
+        if (copy != null) {
+            batch.add(MovedBatch.RECORD, out -> {
+                out.u8(from.main().equals(to.main()) ? 0 : 1);
+                copy.writeTo(out);
+            });
         }
         long since = takenAnswersMillis;
         auxiliary

@@ -380,6 +380,17 @@ public final class Effects {
         unsaved.remove(database);
     }
 
+    /**
+     * Records a change of the catalog's state. A local listener watches the pseudo-key under {@link AclUsers#NUMBER},
+     * which costs other writes nothing; a node without a replica receives it as a key of numbered database 0.
+     */
+    public void catalogChanged(int systemId, Bytes pseudoKey) {
+        changed.add(new Name(systemId, AclUsers.NUMBER, pseudoKey));
+        if (wantsAllEvents(systemId)) {
+            enqueue(new Change(systemId, 0, Scope.KEY, pseudoKey, KeyEvent.NONE, Writer.NONE));
+        }
+    }
+
     /** Records that a numbered database was flushed or swapped. */
     public void flushed(int database, int number) {
         unsaved.add(database);

@@ -100,6 +100,8 @@ class CommandTableTest {
                         "MERIDIAN|IMPORT-BEGIN",
                         "MERIDIAN|IMPORT-END",
                         "MERIDIAN|MOVE",
+                        "MERIDIAN|RECORD-RELEASE",
+                        "MERIDIAN|DATABASE-DROP",
                         "SCRIPT|FLUSH",
                         "SWAPDB");
     }

@@ -11,6 +11,8 @@ import io.meridian.engine.apply.ItemTimer;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Replica;
@@ -163,6 +165,18 @@ public final class EngineReplica implements Replica, AutoCloseable {
         leading = false;
         leader = Optional.of(other);
         listeners.forEach(Runnable::run);
+    }
+
+    /** Opens a created database, without an entry, so that the group accepts its writes. */
+    public void open(int database) {
+        lock.writeLock().lock();
+        try {
+            state.keyspace(OpenDatabases.SYSTEM_ID, 0, new EntryContext(0, 0, 0))
+                    .databaseSteps()
+                    .open(database, new DatabaseCopy(Bytes.of("uuid-" + database), 1, 0, List.of(), Bytes.EMPTY));
+        } finally {
+            lock.writeLock().unlock();
+        }
     }
 
     /** The number of key watches. */

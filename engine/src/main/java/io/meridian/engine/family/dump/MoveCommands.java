@@ -16,6 +16,7 @@ import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.keyspace.MoveSteps;
 import io.meridian.engine.placement.KeyOwnership;
@@ -59,7 +60,8 @@ public final class MoveCommands {
                         ADMIN,
                         NOSCRIPT,
                         NO_MULTI,
-                        REMOVES),
+                        REMOVES,
+                        Flag.BEFORE_OPEN),
                 MERIDIAN.write(
                         "MERIDIAN|MOVE-PIECE",
                         5,
@@ -69,7 +71,8 @@ public final class MoveCommands {
                         FROM_NODES,
                         ADMIN,
                         NOSCRIPT,
-                        NO_MULTI));
+                        NO_MULTI,
+                        Flag.BEFORE_OPEN));
     }
 
     /** Builds the command for a step. Each step uses only the arguments that its method in {@link MoveSteps} takes. */

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.database;
+
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A group's copy of a managed database's record, with the few fields that the engine needs beside it. Immutable.
+ *
+ * @param uuid tells the database apart from any other that is given the same id
+ * @param tokenGeneration increases with each token rotation
+ * @param users the names of the record's users, whose ACL changes a rotation clears
+ * @param record opaque to the engine
+ */
+public record DatabaseCopy(Bytes uuid, long revision, long tokenGeneration, List<Bytes> users, Bytes record) {
+    private static final int OVERHEAD_BYTES = 200;
+    private static final int USER_BYTES = 60;
+
+    public DatabaseCopy {
+        users = List.copyOf(users);
+    }
+
+    /** Whether this copy may replace another: it is a later revision, and brings back no rotated token. */
+    public boolean supersedes(DatabaseCopy other) {
+        return uuid.equals(other.uuid) && revision > other.revision && tokenGeneration >= other.tokenGeneration;
+    }
+
+    long memoryBytes() {
+        return (long) OVERHEAD_BYTES + record.length() + (long) USER_BYTES * users.size();
+    }
+
+    /**
+     * Serializes the copy.
+     *
+     * <pre>
+     * copy = uuid:bytes revision:varint tokenGeneration:varint count:varint user:bytes* record:bytes
+     * </pre>
+     */
+    public void writeTo(ByteWriter out) {
+        out.bytes(uuid);
+        out.varint(revision);
+        out.varint(tokenGeneration);
+        out.varint(users.size());
+        users.forEach(out::bytes);
+        out.bytes(record);
+    }
+
+    public static DatabaseCopy readFrom(ByteReader in) {
+        Bytes uuid = in.bytes().copy();
+        long revision = in.varint();
+        long tokenGeneration = in.varint();
+        List<Bytes> users = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            users.add(in.bytes().copy());
+        }
+        return new DatabaseCopy(
+                uuid, revision, tokenGeneration, users, in.bytes().copy());
+    }
+}
