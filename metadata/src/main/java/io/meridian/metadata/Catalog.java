@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +29,29 @@ public final class Catalog {
     private final Map<String, Database> byName = new ConcurrentHashMap<>();
     private final Map<AccessToken, Login> logins = new ConcurrentHashMap<>();
     private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
+
+    private volatile Source source = Source.NONE;
+
+    /** Where the managed databases come from. */
+    public interface Source {
+        /** The source of a catalog that nobody changes. */
+        Source NONE = new Source() {
+            @Override
+            public CompletableFuture<Boolean> refresh() {
+                return CompletableFuture.completedFuture(true);
+            }
+
+            @Override
+            public boolean isDeleted(int id) {
+                return false;
+            }
+        };
+
+        /** See {@link Catalog#refresh}. */
+        CompletableFuture<Boolean> refresh();
+
+        boolean isDeleted(int id);
+    }
 
     /** The identity of a client: a user of a database. */
     public record Login(Database database, User user) {
@@ -73,6 +97,24 @@ public final class Catalog {
     /** Registers a listener. It is called after each change, one change at a time, and must not block. */
     public void onChange(Consumer<Change> listener) {
         listeners.add(listener);
+    }
+
+    public void source(Source managed) {
+        source = managed;
+    }
+
+    /**
+     * Asks for the changes that were committed before this call; concurrent calls share one request. Does not block.
+     *
+     * @return completes within a few seconds, on any thread, with whether the catalog now has those changes
+     */
+    public CompletableFuture<Boolean> refresh() {
+        return source.refresh();
+    }
+
+    /** Whether this node knows that the database with this id has been deleted, or is being deleted. */
+    public boolean isDeleted(int id) {
+        return source.isDeleted(id);
     }
 
     /** Adds a database, or replaces the one with its id. Throws if another database has its name or a token. */

@@ -46,7 +46,8 @@ final class ArchitectureTest {
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
             engine.family.json engine.family.generic engine.family.dump engine.family.script engine.family.pubsub
-            engine.family.acl engine.family.connection engine.family.cluster engine.family.server engine.family
+            engine.family.acl engine.family.connection engine.family.cluster engine.family.server
+            engine.family.catalog engine.family
 
             metadata
 
@@ -66,7 +67,8 @@ final class ArchitectureTest {
 
             rest.message rest.signature rest.parse rest.transport rest.events rest
 
-            control.common control.operation control.doctor control.identity control.controller control.migration
+            control.common control.operation control.doctor control.catalog
+            control.identity control.controller control.migration
             control.move control.replay control.backup
 
             management

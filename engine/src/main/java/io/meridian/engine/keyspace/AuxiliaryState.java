@@ -27,7 +27,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -38,8 +37,8 @@ import java.util.function.LongConsumer;
  * A group's replicated state other than keys.
  *
  * <p>Per database this is scripts, users, idempotency keys, usage, subscriber counts, import progress, key
- * ownership and the copy of its record; the metadata group also has the cluster metadata and the records. Changed under the group's exclusive lock, read under its
- * shared lock.
+ * ownership and the copy of its record; the metadata group also has the cluster metadata and the records. Changed under
+ * the group's exclusive lock, read under its shared lock.
  */
 public final class AuxiliaryState {
     private static final int SCRIPTS = 1;
@@ -56,7 +55,7 @@ public final class AuxiliaryState {
     private static final int NONCES = 20;
 
     /** The kinds that the digest of a single database leaves out. */
-    private static final Set<Integer> CATALOG_KINDS = Set.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS);
+    private static final List<Integer> CATALOG_KINDS = List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS);
 
     private final MemoryAccount memory;
     private final LongConsumer reserveMemory;

@@ -3,8 +3,8 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
-import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.DatabaseSteps;
+import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.value.Value;

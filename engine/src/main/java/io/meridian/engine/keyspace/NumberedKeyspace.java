@@ -3,8 +3,8 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
-import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.DatabaseSteps;
+import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
@@ -247,6 +247,9 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     public NonceTable noncesToChange() {
         requireMain();
         return keys.auxiliary().noncesToChange(database);
+    }
+
+    @Override
     public DatabaseSteps databaseSteps() {
         return keys.auxiliary().databaseSteps(keys);
     }

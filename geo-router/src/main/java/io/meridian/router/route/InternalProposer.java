@@ -38,11 +38,23 @@ public final class InternalProposer {
     /** A command's reply and the entry that contains it, with the epoch in which the command was sent. */
     public record Result(Reply reply, Layout.Fence entry) {}
 
+    /** The timeout of a write that no node has accepted, so that it never will be applied. */
+    public static final class NotAppliedException extends TimeoutException {
+        NotAppliedException(String message) {
+            super(message);
+        }
+    }
+
     public InternalProposer(NodeContext context, RouteTable routeTable, Peers peers) {
         this.context = context;
         this.routeTable = routeTable;
         this.peers = peers;
         this.origin = context.nextOrigin();
+    }
+
+    /** Creates a reader for the node's own queries to the same groups. */
+    public InternalReader newReader() {
+        return new InternalReader(context, routeTable, peers);
     }
 
     /**
@@ -74,9 +86,10 @@ public final class InternalProposer {
     private Applied apply(String group, Consumer<CommandBatch> writes) throws InterruptedException, TimeoutException {
         GroupRoute route = routeTable
                 .find(group)
-                .orElseThrow(() -> new TimeoutException("this node has no route to group " + group + " yet"));
+                .orElseThrow(() -> new NotAppliedException("this node has no route to group " + group + " yet"));
         long deadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(context.requestTimeoutMillis());
         sequence++;
+        boolean mayBeApplied = false;
         while (true) {
             Attempt answer = new Attempt(route);
             CommandBatch batch = new CommandBatch(origin, sequence);
@@ -86,8 +99,10 @@ public final class InternalProposer {
             if (done != null) {
                 return done;
             }
+            mayBeApplied |= !answer.isRefused();
             if (context.nanos() - deadlineNanos >= 0) {
-                throw new TimeoutException("group " + group + " accepts no command: " + answer.reason);
+                String message = "group " + group + " accepts no command: " + answer.reason;
+                throw mayBeApplied ? new TimeoutException(message) : new NotAppliedException(message);
             }
             context.environment().sleep(RETRY_MILLIS); // no event signals the end of an election or of an overload
         }

@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
             TopologyCommands.Switchover.class,
             TopologyCommands.Failover.class,
             ReplayCommand.class,
+            AdoptionCommands.class,
             MoveCommands.Show.class,
             MoveCommands.MoveDatabase.class,
             MoveCommands.PlacePrefix.class,

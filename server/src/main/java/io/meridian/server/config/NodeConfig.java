@@ -42,6 +42,7 @@ public record NodeConfig(
         Optional<AccessToken> peerSecret,
         Optional<TlsSettings> tls,
         AccessSettings access,
+        CatalogSettings catalog,
         Optional<BackupSettings> backup,
         AdminSettings admin,
         LoggingSettings logging) {

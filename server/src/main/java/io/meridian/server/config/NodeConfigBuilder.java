@@ -104,6 +104,7 @@ final class NodeConfigBuilder {
         LikelyMistakes.find(values, folder, (path, message) -> warn(warnings, path, message));
         BackupSettingsReader.check(values, this::report);
         AccessSettings.check(values, this::report);
+        var _ = CatalogSettings.of(values, folder, this::report);
         if (values.get(Settings.SESSION_WAIT).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {
             report(Settings.SESSION_WAIT.name(), "must be shorter than 'timeouts.request'");
         }
@@ -415,6 +416,7 @@ final class NodeConfigBuilder {
                 tokens.peerSecret(),
                 tls(),
                 AccessSettings.of(values),
+                CatalogSettings.of(values, folder, this::report),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));

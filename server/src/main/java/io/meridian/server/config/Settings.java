@@ -418,6 +418,7 @@ final class Settings {
                             JOIN_ACCEPT,
                             JOIN_AFTER_LOST_DISK),
                     DatabaseSettings.ALL,
+                    CatalogSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(
                             ANONYMOUS_DATABASE,

@@ -369,6 +369,7 @@ public final class Node implements AutoCloseable {
                         .addTo(operations));
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
+        serving.catalog().start(operations, doctor, health);
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
         started("doctor", doctor.attach(serving.store(), serving::topology, operations));
         operations.complete();

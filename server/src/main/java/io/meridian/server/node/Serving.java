@@ -100,6 +100,7 @@ public final class Serving implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Health health = new Health();
     private final Router router;
+    private final CatalogParts catalog;
     private final Mover mover;
     private final RespServer resp;
     private final RestServer rest;
@@ -215,6 +216,7 @@ public final class Serving implements AutoCloseable {
             feedSender.set(router.feedSender());
             forwarded.nodeRequests(router.nodeRequests());
             opened((AutoCloseable) router::closeFeeds);
+            this.catalog = opened(new CatalogParts(config, store, router));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(config.databases().all(), store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -237,6 +239,7 @@ public final class Serving implements AutoCloseable {
 
     private void tick() {
         router.tick();
+        catalog.tick();
         mover.tick();
     }
 
@@ -338,11 +341,16 @@ public final class Serving implements AutoCloseable {
         router.followReplicas();
         replicas.follow(topology);
         router.followReplicas();
+        catalog.tick();
         mover.tick();
     }
 
     public MetadataLoader metadata() {
         return metadata;
+    }
+
+    public CatalogParts catalog() {
+        return catalog;
     }
 
     public Mover mover() {

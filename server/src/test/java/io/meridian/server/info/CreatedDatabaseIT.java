@@ -4,16 +4,13 @@ package io.meridian.server.info;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.metadata.AccessToken;
-import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
-import io.meridian.proto.UserRecord;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.Operator;
 import io.meridian.server.testing.Rest;
 import io.meridian.server.testing.RunningCluster;
+import io.meridian.server.testing.Tenants;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -24,51 +21,39 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What the client of a created database can see and change of a node that it shares with others. */
 class CreatedDatabaseIT {
     private static final String NODE = "us-1";
-    private static final AtomicInteger IDS = new AtomicInteger(70_000);
+    private static final AtomicInteger LABELS = new AtomicInteger();
 
     @RegisterExtension
     static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.oneRegion(1));
 
-    private record Tenant(int id) {
+    private record Tenant(Tenants.Tenant created) {
         static Tenant create() {
-            Tenant tenant = new Tenant(IDS.incrementAndGet());
-            tenant.update(_ -> {});
-            return tenant;
+            return new Tenant(tenants().create(NODE, "tenant-" + LABELS.incrementAndGet()));
         }
 
         void update(Consumer<DatabaseRecord.Builder> change) {
-            DatabaseRecord.Builder record = DatabaseRecord.newBuilder()
-                    .setId(id)
-                    .setName(name())
-                    .setFirstGroup("us/0")
-                    .setRespConsistency("session")
-                    .setRestConsistency("eventual")
-                    .addUsers(UserRecord.newBuilder()
-                            .setName("default")
-                            .setTokenSha256(AccessToken.of(token()).sha256()));
-            change.accept(record);
-            catalog().put(Database.of(record.build()));
+            tenants().on(NODE).update(created.uuid(), record -> {
+                DatabaseRecord.Builder changed = record.toBuilder();
+                change.accept(changed);
+                return changed.build();
+            });
         }
 
         void delete() {
-            catalog().remove(id);
+            tenants().on(NODE).delete(created.uuid());
         }
 
         String name() {
-            return "db-" + id;
-        }
-
-        String token() {
-            return "mdb_" + id + "_" + "x".repeat(43);
+            return created.name();
         }
 
         Client client() {
-            return Client.open(name(), CLUSTER.get().resp(NODE), 2, "default", token());
+            return Client.open(name(), CLUSTER.get().resp(NODE), 2, "default", created.token());
         }
     }
 
-    private static Catalog catalog() {
-        return CLUSTER.get().node(NODE).router().catalog();
+    private static Tenants tenants() {
+        return new Tenants(CLUSTER.get());
     }
 
     private static String field(Client client, String name) {
@@ -167,14 +152,16 @@ class CreatedDatabaseIT {
     void deletionEndsRespAndKeepAliveConnections() {
         Tenant tenant = Tenant.create();
         try (Client resp = tenant.client();
-                Rest rest = Rest.open(CLUSTER.get().restUrl(NODE), tenant.token())) {
+                Rest rest =
+                        Rest.open(CLUSTER.get().restUrl(NODE), tenant.created().token())) {
             assertThat(rest.send("[\"SET\",\"k\",\"v\"]").status()).isEqualTo(200);
             assertThat(resp.run("GET k")).isEqualTo("v");
 
             tenant.delete();
 
             assertThatThrownBy(() -> resp.run("GET k")).isInstanceOf(RuntimeException.class);
-            try (Rest again = Rest.open(CLUSTER.get().restUrl(NODE), tenant.token())) {
+            try (Rest again =
+                    Rest.open(CLUSTER.get().restUrl(NODE), tenant.created().token())) {
                 assertThat(again.send("[\"GET\",\"k\"]").status()).isEqualTo(401);
             }
         }

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.User;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.State;
+import io.meridian.proto.UserRecord;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Creates databases in three steps: a record that no client can use yet, the opening in its group, and the activation
+ * of the record. Thread-safe; its methods block, and throw {@link CatalogException}.
+ */
+final class Creations {
+    private static final int REQUEST_ID_CHARS_MAX = 128;
+
+    /** How often a creation starts again because its group was closed, or its id turned out to be in use. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private final GroupCalls groups;
+    private final RecordStore store;
+    private final DatabaseRecords records;
+    private final GroupCopies copies;
+    private final Repairs repairs;
+    private final DatabaseIds ids;
+    private final TokenIssuer tokens;
+    private final Catalog catalog;
+    private final int databasesMax;
+
+    private volatile GroupAllocator allocator = this::emptiestGroup;
+
+    Creations(
+            GroupCalls groups,
+            RecordStore store,
+            DatabaseRecords records,
+            Repairs repairs,
+            TokenIssuer tokens,
+            Catalog catalog,
+            int databasesMax) {
+        this.groups = groups;
+        this.store = store;
+        this.records = records;
+        this.copies = new GroupCopies(groups);
+        this.repairs = repairs;
+        this.ids = new DatabaseIds(groups, store, copies);
+        this.tokens = tokens;
+        this.catalog = catalog;
+        this.databasesMax = databasesMax;
+    }
+
+    void allocator(GroupAllocator other) {
+        allocator = other;
+    }
+
+    private GroupId emptiestGroup(DatabaseRecord draft) {
+        String home = draft.getPlacement().getHome();
+        return groups.topology().groups().stream()
+                .filter(group -> group.home().name().equals(home))
+                .map(Group::id)
+                .min(Comparator.comparingInt(records::countCreatedIn))
+                .orElseThrow(() -> Kind.CONFLICT.error("no group has its home in region " + home));
+    }
+
+    /** See {@link ManagedDatabases#create(DatabaseRecord, String, Consumer)}. */
+    ManagedDatabases.Issued create(DatabaseRecord wanted, String requestId, Consumer<RecordBatch> alsoDo) {
+        DatabaseRecord draft = draftOf(wanted, requestId);
+        groups.requireLevel(groups.metadataGroup());
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            store.sync();
+            // Checked before a group is allocated, which may create one, and again when the record is written.
+            ManagedDatabases.Issued begun =
+                    repetitionOf(store.newBatch(), draft).orElseGet(() -> begin(draft, alsoDo));
+            Optional<DatabaseRecord> active = complete(begun.record());
+            if (active.isPresent()) {
+                boolean isRotated =
+                        active.get().getTokenGeneration() != begun.record().getTokenGeneration();
+                return new ManagedDatabases.Issued(
+                        active.get(), isRotated ? tokens.recover(active.get()) : begun.tokens());
+            }
+        }
+        throw Kind.UNAVAILABLE.error("no group accepted the database, and nothing was created");
+    }
+
+    /** Validates a request, and fills in the defaults. The id, the name and the group are placeholders. */
+    private DatabaseRecord draftOf(DatabaseRecord wanted, String requestId) {
+        if (!requestId.isEmpty()) {
+            RecordRules.checkText("a request id", requestId, REQUEST_ID_CHARS_MAX);
+        }
+        RecordRules.checkPlacement(wanted.getPlacement(), groups.topology());
+        DatabaseRecord.Builder draft = wanted.toBuilder()
+                .setId(0)
+                .setName("draft")
+                .setFirstGroup(groups.metadataGroup())
+                .setRequestId(requestId)
+                .setRevision(RecordRules.FIRST_ACTIVE_REVISION - 1)
+                .setState(State.CREATING)
+                .clearTokenGeneration()
+                .clearUsers();
+        if (draft.getRespConsistency().isEmpty()) {
+            draft.setRespConsistency(Consistency.SESSION.text());
+        }
+        if (draft.getRestConsistency().isEmpty()) {
+            draft.setRestConsistency(Consistency.EVENTUAL.text());
+        }
+        RecordRules.check(draft.build());
+        return draft.build();
+    }
+
+    /**
+     * The database that an earlier attempt of this request made. Throws if another has its label, or there is no room.
+     */
+    private Optional<ManagedDatabases.Issued> repetitionOf(RecordBatch batch, DatabaseRecord draft) {
+        Optional<DatabaseRecord> holder =
+                DatabaseRecords.holderOfLabel(batch, draft).flatMap(id -> DatabaseRecords.read(batch, id));
+        if (holder.isEmpty() && records.size() >= databasesMax) {
+            throw Kind.CONFLICT.error("the cluster has reached its limit of " + databasesMax
+                    + " managed databases: delete some, or raise management.max-databases");
+        }
+        if (holder.isPresent()
+                && (draft.getRequestId().isEmpty()
+                        || !draft.getRequestId().equals(holder.get().getRequestId()))) {
+            throw DatabaseRecords.labelTaken(draft);
+        }
+        return holder.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
+    }
+
+    private ManagedDatabases.Issued begin(DatabaseRecord draft, Consumer<RecordBatch> alsoDo) {
+        DatabaseRecord.Builder record =
+                draft.toBuilder().setUuid(UUID.randomUUID().toString());
+        String group = allocator.allocate(record.build()).toString();
+        groups.requireLevel(group);
+        do {
+            record.setId(nextId()).setName(RecordRules.nameOf(draft.getLabel(), record.getId()));
+        } while (catalog.find(record.getName()).isPresent());
+        record.setFirstGroup(group)
+                .setCreatedMillis(System.currentTimeMillis())
+                .addUsers(UserRecord.newBuilder().setName(User.DEFAULT))
+                .addUsers(UserRecord.newBuilder()
+                        .setName(DatabaseTokens.READ_ONLY_USER)
+                        .setReadOnly(true));
+        DatabaseTokens issued = tokens.issue(record);
+        ManagedDatabases.Issued fresh = new ManagedDatabases.Issued(record.build(), issued);
+        return store.computeAfterSync(batch -> repetitionOf(batch, draft).orElseGet(() -> {
+            if (DatabaseRecords.read(batch, record.getId()).isPresent() || records.isGone(record.getId())) {
+                throw Kind.UNAVAILABLE.error("the cluster is recovering its databases, and nothing was created");
+            }
+            alsoDo.accept(batch);
+            DatabaseRecords.write(batch, fresh.record());
+            return fresh;
+        }));
+    }
+
+    private int nextId() {
+        try {
+            return ids.next();
+        } catch (CatalogException failed) {
+            // Whether ids were reserved does not matter to the caller.
+            throw failed.kind() == Kind.UNKNOWN
+                    ? Kind.UNAVAILABLE.error("the metadata group does not answer, and nothing was created")
+                    : failed;
+        }
+    }
+
+    /** Opens and activates a database. Empty if it was withdrawn, and may be created in another group. */
+    private Optional<DatabaseRecord> complete(DatabaseRecord record) {
+        if (record.getState() == State.ACTIVE) {
+            return Optional.of(record);
+        }
+        DatabaseRecord active = record.toBuilder()
+                .setState(State.ACTIVE)
+                .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
+                .build();
+        GroupCopies.Survey opened;
+        Optional<DatabaseRecord> completed;
+        try {
+            if (!allocator.accepts(record)) {
+                return repairs.withdraw(record.getId());
+            }
+            opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());
+            completed = activateOrWithdraw(active, opened);
+        } catch (CatalogException failed) {
+            throw Kind.UNKNOWN.error("the creation was interrupted, and the cluster will either finish or undo it: "
+                    + failed.getMessage());
+        }
+        if (completed.isEmpty() && !opened.isComplete()) {
+            throw Kind.UNAVAILABLE.error("nothing was created, because group " + record.getFirstGroup()
+                    + " has no leader or accepts no writes");
+        }
+        return completed;
+    }
+
+    private Optional<DatabaseRecord> activateOrWithdraw(DatabaseRecord active, GroupCopies.Survey opened) {
+        int id = active.getId();
+        DatabaseRecord copy = opened.copies().get(active.getFirstGroup());
+        if (copy == null) {
+            return repairs.withdraw(id);
+        }
+        if (!copy.getUuid().equals(active.getUuid())) {
+            // The group has another database with this id. Withdrawing would drop it, so it takes over the record.
+            repairs.learn(id, opened);
+            return Optional.empty();
+        }
+        return store.computeAfterSync(batch -> {
+            Optional<DatabaseRecord> now = DatabaseRecords.read(batch, id);
+            if (now.isEmpty() ? records.isGone(id) : now.get().getState() != State.CREATING) {
+                return now.filter(record -> record.getState() == State.ACTIVE);
+            }
+            DatabaseRecords.write(batch, active);
+            return Optional.of(active);
+        });
+    }
+}

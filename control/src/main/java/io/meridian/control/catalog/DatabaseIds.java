@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import com.google.protobuf.ByteString;
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.metadata.Group;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands out the ids of created databases, each of them once. A node reserves a few at a time, so that creations through
+ * different nodes rarely conflict. Thread-safe.
+ */
+final class DatabaseIds {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseIds.class);
+
+    /** Holds {@code history next:varint}: the lowest id that no node has reserved, and who says so. */
+    private static final String KEY = "catalog/next-id";
+
+    private static final int FIRST = OpenDatabases.SYSTEM_ID + 1;
+    private static final int BLOCK = 16;
+
+    /**
+     * The ids skipped for each failover or restore. The metadata group may then have lost reservations, and a group
+     * that uses one of those ids may be down.
+     */
+    private static final int GAP = 1 << 16;
+
+    private final GroupCalls groups;
+    private final RecordStore store;
+    private final GroupCopies copies;
+
+    // Guarded by the monitor.
+    private Block block = new Block(History.NONE, 0, 0);
+
+    private record Block(History history, int next, int end) {}
+
+    DatabaseIds(GroupCalls groups, RecordStore store, GroupCopies copies) {
+        this.groups = groups;
+        this.store = store;
+        this.copies = copies;
+    }
+
+    /** Returns an unused id; the caller has just synced the store. Blocks, and throws {@link CatalogException}. */
+    synchronized int next() {
+        if (block.next == block.end || !block.history.equals(store.history())) {
+            block = store.computeAfterSync(this::reserve);
+        }
+        int id = block.next;
+        block = new Block(block.history, id + 1, block.end);
+        return id;
+    }
+
+    private Block reserve(RecordBatch batch) {
+        History now = store.history();
+        Optional<ByteReader> stored = batch.get(KEY).map(value -> new ByteReader(Bytes.of(value.toByteArray())));
+        History then = stored.map(History::readFrom).orElse(new History(now.incarnation(), 0));
+        long next = stored.map(ByteReader::varint).orElse((long) FIRST);
+        if (stored.isEmpty() || !then.equals(now)) {
+            next = afterAllInGroups(next) + (long) GAP * lossesBetween(then, now);
+        }
+        if (next + BLOCK > DatabaseMap.IDS_MAX) {
+            throw Kind.CONFLICT.error("the cluster has used up its database ids");
+        }
+        ByteWriter out = new ByteWriter(32);
+        now.writeTo(out);
+        out.varint(next + BLOCK);
+        batch.put(KEY, ByteString.copyFrom(out.toArray()));
+        return new Block(now, (int) next, (int) next + BLOCK);
+    }
+
+    /** Raises an id above all that the groups know, and by a gap if any group does not answer. */
+    private long afterAllInGroups(long id) {
+        long next = id;
+        boolean isComplete = true;
+        for (Group group : groups.topology().groups()) {
+            String name = group.id().toString();
+            try {
+                if (groups.hasLevel(name)) {
+                    next = Math.max(next, copies.list(name).databases().highestId() + 1L);
+                } else {
+                    isComplete &= groups.route(name)
+                            .filter(route -> route.view().hasState())
+                            .isPresent();
+                }
+            } catch (CatalogException failed) {
+                LOG.info("skipping database ids that group {} may have: {}", name, failed.getMessage());
+                isComplete = false;
+            }
+        }
+        return isComplete ? next : next + GAP;
+    }
+
+    /** Counts each failover, because a later one may have lost the gap that an earlier one made. */
+    private long lossesBetween(History then, History now) {
+        if (then.equals(now)) {
+            return 0;
+        }
+        return 1
+                + groups.topology().metadataGroup().lineage().getEpoch().getEarlierList().stream()
+                        .filter(earlier ->
+                                then.incarnation() != now.incarnation() || earlier.getNumber() != then.epoch())
+                        .count();
+    }
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.Topology;
+import io.meridian.router.Router;
+import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.InternalProposer;
+import io.meridian.router.route.InternalReader;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Sends the catalog's commands to groups, from any node. Thread-safe; its methods block, and throw
+ * {@link CatalogException}.
+ */
+public final class GroupCalls {
+    /** Enough for an intercontinental round trip and a leader's check with its voters. */
+    static final long READ_MILLIS = 2_000;
+
+    /** No event signals the end of an election, or that a group's feature level has risen. */
+    static final long RETRY_MILLIS = 50;
+
+    /** How long a new group may take to get a route here and to reach its feature level. */
+    private static final long LEVEL_MILLIS = 3_000;
+
+    /** Each idle proposer keeps a reply in the groups that it has written to, so they are reused. */
+    private static final int IDLE_PROPOSERS_MAX = 64;
+
+    private final Router router;
+    private final InternalReader reader;
+    private final Deque<InternalProposer> idle = new ConcurrentLinkedDeque<>();
+
+    public GroupCalls(Router router) {
+        this.router = router;
+        this.reader = router.newProposer().newReader();
+    }
+
+    public Topology topology() {
+        return reader.topology();
+    }
+
+    /** The name of the metadata group. */
+    public String metadataGroup() {
+        return topology().metadataGroup().id().toString();
+    }
+
+    boolean exists(String group) {
+        return topology().findGroup(GroupId.parse(group)).isPresent();
+    }
+
+    Optional<GroupRoute> route(String group) {
+        return reader.route(group);
+    }
+
+    List<GroupView> views() {
+        return router.views();
+    }
+
+    /** The newest layout of a database that this node knows, also while the database is not being served. */
+    public Layout layoutOf(Database database) {
+        return layoutOf(database, views());
+    }
+
+    Layout layoutOf(Database database, List<GroupView> views) {
+        Layout newest = topology().layoutOf(database);
+        // After a restore only the groups know of moves.
+        for (GroupView view : views) {
+            KeyOwnership ownership = view.ownerships().get(database.id());
+            if (ownership != null && ownership.layout().supersedes(newest)) {
+                newest = ownership.layout();
+            }
+        }
+        return newest;
+    }
+
+    /** The time, by {@link System#nanoTime}, at which a request that starts now times out. */
+    long deadlineNanos() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
+    }
+
+    /** Throws unless a group has the feature level for managed databases, or reaches it in a moment. */
+    public void requireLevel(String group) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEVEL_MILLIS);
+        while (!hasLevel(group)) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw belowLevel(group);
+            }
+            pause(RETRY_MILLIS);
+        }
+    }
+
+    boolean hasLevel(String group) {
+        return route(group)
+                .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_3)
+                .isPresent();
+    }
+
+    private CatalogException belowLevel(String group) {
+        GroupView view = route(group).map(GroupRoute::view).orElse(null);
+        if (view == null || !view.hasState()) {
+            return Kind.UNAVAILABLE.error("this node has not caught up with group " + group + " yet");
+        }
+        List<String> awaited = view instanceof Replica own ? own.nodesBelowLevel(FeatureLevels.LEVEL_3) : List.of();
+        return Kind.NEEDS_UPGRADE.error("managed databases need feature level " + FeatureLevels.LEVEL_3
+                + ", and group " + group + " is at level " + view.featureLevel() + ": run version "
+                + FeatureLevels.KNOWN.versionOf(FeatureLevels.LEVEL_3) + " or later on all nodes"
+                + (awaited.isEmpty() ? "" : "; it is waiting for " + String.join(", ", awaited)));
+    }
+
+    /** Has a group apply an internal write, within the request timeout. The reply may be an error. */
+    public InternalProposer.Result write(String group, int database, Args line) {
+        InternalProposer proposer = Objects.requireNonNullElseGet(idle.poll(), router::newProposer);
+        try {
+            return proposer.run(group, database, line);
+        } catch (InternalProposer.NotAppliedException refused) {
+            throw Kind.UNAVAILABLE.error(String.valueOf(refused.getMessage()));
+        } catch (TimeoutException unanswered) {
+            throw Kind.UNKNOWN.error(unanswered.getMessage() + "; the change may have been applied");
+        } catch (InterruptedException _) {
+            throw CatalogException.interrupted(Kind.UNKNOWN);
+        } finally {
+            if (idle.size() < IDLE_PROPOSERS_MAX) {
+                idle.push(proposer);
+            }
+        }
+    }
+
+    /** Runs a query on a group's latest committed state, trying for a few seconds. The reply may be an error. */
+    public InternalProposer.Result read(String group, int database, Args line) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MILLIS);
+        while (true) {
+            try {
+                return readOnce(group, database, line, true);
+            } catch (CatalogException failed) {
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    throw failed;
+                }
+                pause(RETRY_MILLIS);
+            }
+        }
+    }
+
+    /** @param isNewest whether it must see the latest committed state */
+    InternalProposer.Result readOnce(String group, int database, Args line, boolean isNewest) {
+        try {
+            return isNewest
+                    ? reader.readNewest(group, database, line, READ_MILLIS)
+                    : reader.readNearest(group, database, line, READ_MILLIS);
+        } catch (TimeoutException unanswered) {
+            throw Kind.UNAVAILABLE.error(String.valueOf(unanswered.getMessage()));
+        } catch (InterruptedException _) {
+            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+        }
+    }
+
+    /** See {@link InternalReader#awaitReplicas}; returns early if the thread is interrupted. */
+    void awaitReplicas(Layout.Fence entry, Duration timeout) {
+        try {
+            reader.awaitReplicas(entry, timeout);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The content of a bulk reply; throws for an error. */
+    static Bytes bulkOf(InternalProposer.Result result) {
+        if (result.reply() instanceof Reply.Bulk(Bytes content)) {
+            return content;
+        }
+        throw errorOf(result);
+    }
+
+    static CatalogException errorOf(InternalProposer.Result result) {
+        String answered = "group " + result.entry().group() + " answered: ";
+        if (!(result.reply() instanceof Reply.Failure failure)) {
+            return Kind.UNKNOWN.error(answered + result.reply());
+        }
+        return (failure.kind().mayBeApplied() ? Kind.UNKNOWN : Kind.UNAVAILABLE).error(answered + failure.line());
+    }
+
+    static void pause(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException _) {
+            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.family.catalog.CatalogCommands;
+import io.meridian.engine.family.catalog.DatabaseListing;
+import io.meridian.engine.family.catalog.DatabaseStatus;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.router.route.InternalProposer;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads, updates and drops the copies that groups have of databases' records. Thread-safe; its methods block. */
+final class GroupCopies {
+    private final GroupCalls groups;
+
+    /**
+     * The answers of a database's groups to one command.
+     *
+     * @param failures the groups that did not answer
+     */
+    record Survey(Map<String, DatabaseStatus> statuses, Map<String, CatalogException> failures) {
+        boolean isComplete() {
+            return failures.isEmpty();
+        }
+
+        boolean isDropped() {
+            return statuses.values().stream().anyMatch(DatabaseStatus::isDropped);
+        }
+
+        /** The record that each group has, if it has one. */
+        Map<String, DatabaseRecord> copies() {
+            Map<String, DatabaseRecord> copies = new TreeMap<>();
+            statuses.forEach((group, status) -> Optional.ofNullable(status.copy())
+                    .ifPresent(copy -> copies.put(group, RecordRules.recordOf(copy))));
+            return copies;
+        }
+
+        /** Why the survey is incomplete. */
+        String reason() {
+            return failures.values().stream().map(CatalogException::getMessage).collect(Collectors.joining("; "));
+        }
+    }
+
+    /** The managed databases of one group, in one history of it. */
+    record Listed(History history, DatabaseListing databases) {}
+
+    GroupCopies(GroupCalls groups) {
+        this.groups = groups;
+    }
+
+    /** The groups that serve a database, as far as this node knows. */
+    List<String> servingGroups(DatabaseRecord record) {
+        return groups.layoutOf(Database.of(record)).groups();
+    }
+
+    /** The groups that this node knows to take or to have taken part in a move of a database. */
+    Set<String> groupsInMoves(int id) {
+        Set<String> found = new TreeSet<>();
+        groups.views().stream()
+                .filter(view -> view.ownerships().containsKey(id))
+                .forEach(view -> found.add(view.group()));
+        groups.topology().move().filter(move -> move.getDatabase() == id).ifPresent(move -> {
+            found.add(move.getSource());
+            found.add(move.getTarget());
+        });
+        return found;
+    }
+
+    /**
+     * Asks groups for their copies, and also the groups to which those have passed keys.
+     *
+     * @param down the groups that are not asked, because they have just failed; this method adds to them
+     */
+    Survey inspect(int id, Collection<String> first, Map<String, CatalogException> down) {
+        Args line = CatalogCommands.statusLine(id);
+        return walk(first, down, group -> groups.read(group, OpenDatabases.SYSTEM_ID, line), GroupCopies::successors);
+    }
+
+    /** Opens a database or updates its copy, in these groups and those to which they have passed keys. */
+    Survey open(DatabaseRecord record, Collection<String> first, Map<String, CatalogException> down) {
+        Args line = CatalogCommands.openLine(record.getId(), RecordRules.copyOf(record));
+        return walk(first, down, group -> write(group, line), GroupCopies::successors);
+    }
+
+    /** Drops a database in these groups, and in all that took part in their moves and so may retain old keys. */
+    Survey drop(int id, Collection<String> first, Map<String, CatalogException> down) {
+        Args line = CatalogCommands.dropLine(id);
+        return walk(first, down, group -> write(group, line), GroupCopies::relatives);
+    }
+
+    private InternalProposer.Result write(String group, Args line) {
+        groups.requireLevel(group);
+        return groups.write(group, OpenDatabases.SYSTEM_ID, line);
+    }
+
+    private static Stream<String> successors(KeyOwnership ownership) {
+        return ownership.next().groups().stream();
+    }
+
+    private static Stream<String> relatives(KeyOwnership ownership) {
+        return Stream.of(ownership.layout(), ownership.next())
+                .flatMap(layout -> Stream.concat(
+                        layout.groups().stream(), layout.fences().stream().map(Layout.Fence::group)));
+    }
+
+    private Survey walk(
+            Collection<String> first,
+            Map<String, CatalogException> down,
+            Function<String, InternalProposer.Result> call,
+            Function<KeyOwnership, Stream<String>> next) {
+        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>());
+        Set<String> seen = new HashSet<>();
+        Queue<String> left = new ArrayDeque<>(first);
+        for (String group = left.poll(); group != null; group = left.poll()) {
+            if (!seen.add(group) || !groups.exists(group)) {
+                continue;
+            }
+            CatalogException known = down.get(group);
+            if (known != null) {
+                survey.failures().put(group, known);
+                continue;
+            }
+            try {
+                DatabaseStatus status = DatabaseStatus.decoded(GroupCalls.bulkOf(call.apply(group)));
+                survey.statuses().put(group, status);
+                Stream.ofNullable(status.ownership()).flatMap(next).forEach(left::add);
+            } catch (CatalogException failed) {
+                survey.failures().put(group, failed);
+                down.put(group, failed);
+            }
+        }
+        return survey;
+    }
+
+    /** Lists the open and dropped databases of a group; throws if it does not answer. */
+    Listed list(String group) {
+        DatabaseListing listing = new DatabaseListing();
+        InternalProposer.Result page = groups.read(group, OpenDatabases.SYSTEM_ID, listing.nextLine());
+        History history = History.of(page.entry());
+        while (listing.add(GroupCalls.bulkOf(page))) {
+            page = groups.read(group, OpenDatabases.SYSTEM_ID, listing.nextLine());
+        }
+        return new Listed(history, listing);
+    }
+}

@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.GroupId;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.State;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates, changes, deletes and adopts databases while the cluster runs (ADR 0076, docs/databases.md).
+ *
+ * <p>It works on any node, and a change that has returned is visible through every node that reaches the metadata
+ * group's leader. It checks nobody's rights. Thread-safe; its methods block, and throw {@link CatalogException}.
+ */
+public final class ManagedDatabases {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedDatabases.class);
+
+    private final GroupCalls groups;
+    private final RecordStore store;
+    private final DatabaseRecords records;
+    private final GroupCopies copies;
+    private final Repairs repairs;
+    private final TokenIssuer tokens;
+    private final Creations creations;
+    private final ConfiguredRecords configured;
+
+    /**
+     * The settings of one node.
+     *
+     * @param tokenKey the digest of the key from which tokens are derived; empty for random tokens
+     * @param databasesMax concurrent creations may exceed it slightly
+     * @param nodePolicy the eviction policy of configured databases that have none of their own
+     */
+    public record Settings(Optional<AccessToken> tokenKey, int databasesMax, EvictionPolicy nodePolicy) {}
+
+    /** A database with the tokens that it has just been given. */
+    public record Issued(DatabaseRecord record, DatabaseTokens tokens) {}
+
+    /** Work that must be done before a deleted database's groups drop it. */
+    @FunctionalInterface
+    public interface DropHook {
+        /**
+         * Runs on any node, when clients can no longer use the database. If it throws, the drop waits and it runs
+         * again. It may also run again after it has succeeded, concurrently or after the drop.
+         */
+        void run(DatabaseRecord record) throws IOException, InterruptedException, TimeoutException;
+    }
+
+    public ManagedDatabases(Settings settings, GroupCalls groups, RecordStore store, Catalog catalog) {
+        this.groups = groups;
+        this.store = store;
+        this.records = new DatabaseRecords(store);
+        this.copies = new GroupCopies(groups);
+        this.repairs = new Repairs(groups, store, records, copies);
+        this.tokens = new TokenIssuer(settings.tokenKey());
+        this.creations = new Creations(groups, store, records, repairs, tokens, catalog, settings.databasesMax());
+        this.configured =
+                new ConfiguredRecords(groups.topology().cluster(), catalog.configured(), settings.nodePolicy());
+    }
+
+    /** This node's copy of the records, in any state. It may lag, and never blocks. */
+    public DatabaseRecords records() {
+        return records;
+    }
+
+    Repairs repairs() {
+        return repairs;
+    }
+
+    /** Replaces the default allocator, which chooses the home region's group with the fewest databases. */
+    public void allocator(GroupAllocator allocator) {
+        creations.allocator(allocator);
+    }
+
+    /** Adds a hook. Every node must add the same ones, before it starts its {@link Reconciler}. */
+    public void beforeDrop(DropHook hook) {
+        repairs.beforeDrop(hook);
+    }
+
+    /** See {@link #create(DatabaseRecord, String, Consumer)}. */
+    public Issued create(DatabaseRecord draft, String requestId) {
+        return create(draft, requestId, _ -> {});
+    }
+
+    /**
+     * Creates a database, and returns once this node serves it.
+     *
+     * @param draft needs a label, an owner and a home region. Its id, UUID, name, state, first group and users are
+     *     ignored
+     * @param requestId a repeated request with this id, owner and label returns the same database; empty for none
+     * @param alsoDo checks or changes other records in the transaction that first writes this one; may throw to refuse
+     */
+    public Issued create(DatabaseRecord draft, String requestId, Consumer<RecordBatch> alsoDo) {
+        return creations.create(draft, requestId, alsoDo);
+    }
+
+    /**
+     * Finds an active database, or a configured one, which has no owner and revision 0. While the metadata group has no
+     * leader, this answers from the node's copy.
+     */
+    public Optional<DatabaseRecord> find(String uuid) {
+        var _ = store.trySync();
+        return findActive(uuid).or(() -> findConfigured(uuid).map(this::describe));
+    }
+
+    /** An owner's active databases, in order of id; as current as {@link #find}. */
+    public List<DatabaseRecord> list(String owner) {
+        var _ = store.trySync();
+        return records.all()
+                .filter(record ->
+                        record.getState() == State.ACTIVE && record.getOwner().equals(owner))
+                .toList();
+    }
+
+    /** The configured databases that have not been adopted, as {@link #find} describes them. Does not block. */
+    public List<DatabaseRecord> listConfigured() {
+        return configured.all().stream()
+                .filter(this::isUnadopted)
+                .map(this::describe)
+                .toList();
+    }
+
+    /** The tokens that this node can show again: those that were derived from its token key. Does not block. */
+    public DatabaseTokens tokensOf(DatabaseRecord record) {
+        return tokens.recover(record);
+    }
+
+    private Optional<DatabaseRecord> findActive(String uuid) {
+        return records.find(uuid).filter(record -> record.getState() == State.ACTIVE);
+    }
+
+    private Optional<Database> findConfigured(String uuid) {
+        return configured.find(uuid).filter(this::isUnadopted);
+    }
+
+    private boolean isUnadopted(Database database) {
+        return records.find(database.id()).isEmpty() && !records.isGone(database.id());
+    }
+
+    private DatabaseRecord describe(Database database) {
+        GroupId main = GroupId.parse(groups.layoutOf(database).main());
+        return configured.recordOf(database, ConfiguredRecords.placementOf(main, groups.topology()));
+    }
+
+    private CatalogException missing(String uuid) {
+        return findConfigured(uuid)
+                .map(database -> Kind.CONFLICT.error("database " + database.name()
+                        + " is defined in the nodes' configuration files: change it there, or run 'meridian admin database adopt "
+                        + database.name() + "' first"))
+                .orElseGet(() -> Kind.NOT_FOUND.error("there is no such database"));
+    }
+
+    /** See {@link #update(String, UnaryOperator, Consumer)}. */
+    public DatabaseRecord update(String uuid, UnaryOperator<DatabaseRecord> change) {
+        return update(uuid, change, _ -> {});
+    }
+
+    /**
+     * Changes a database's settings, and returns its new record.
+     *
+     * @param change runs again after a conflict, and may throw to refuse. It must leave the id, UUID, name, revision,
+     *     state, first group and users as they are
+     * @param alsoDo checks or changes other records in the same transaction
+     */
+    public DatabaseRecord update(String uuid, UnaryOperator<DatabaseRecord> change, Consumer<RecordBatch> alsoDo) {
+        Map<String, CatalogException> down = new HashMap<>();
+        int id = beginChange(uuid, down);
+        DatabaseRecord updated = store.computeAfterSync(batch -> {
+            DatabaseRecord before = readActive(batch, id, uuid);
+            DatabaseRecord after = change.apply(before);
+            alsoDo.accept(batch);
+            if (after.equals(before)) {
+                return before;
+            }
+            if (!after.getPlacement().equals(before.getPlacement())) {
+                RecordRules.checkPlacement(after.getPlacement(), groups.topology());
+            }
+            RecordRules.checkUpdate(before, after);
+            return writeNext(batch, after.toBuilder());
+        });
+        // The change is in effect. If a group misses its copy, the reconciler sends it again.
+        var _ = copies.open(updated, copies.servingGroups(updated), down);
+        return updated;
+    }
+
+    /** See {@link #rotateTokens(String, Consumer)}. */
+    public Issued rotateTokens(String uuid) {
+        return rotateTokens(uuid, _ -> {});
+    }
+
+    /**
+     * Gives the record's users new tokens, undoes what ACL commands have changed about them, and disconnects their
+     * clients. Users that ACL SETUSER has created are not affected.
+     *
+     * @param alsoDo checks or changes other records in the same transaction
+     */
+    public Issued rotateTokens(String uuid, Consumer<RecordBatch> alsoDo) {
+        Map<String, CatalogException> down = new HashMap<>();
+        int id = beginChange(uuid, down);
+        Issued rotated = store.computeAfterSync(batch -> {
+            DatabaseRecord.Builder record = readActive(batch, id, uuid).toBuilder();
+            DatabaseTokens issued = tokens.issue(record);
+            alsoDo.accept(batch);
+            // A full disk must not keep a leaked token valid.
+            batch.markAsRelease();
+            batch.markAsRevocation();
+            return new Issued(writeNext(batch, record), issued);
+        });
+        GroupCopies.Survey opened = copies.open(rotated.record(), copies.servingGroups(rotated.record()), down);
+        if (!opened.isComplete()) {
+            throw Kind.UNKNOWN.error("the tokens were replaced, but passwords that ACL SETUSER gave their users stay"
+                    + " valid until the database's group is back: " + opened.reason());
+        }
+        return rotated;
+    }
+
+    /** Returns a database's id, once its record has whatever the metadata group has lost and its groups have not. */
+    private int beginChange(String uuid, Map<String, CatalogException> down) {
+        store.sync();
+        DatabaseRecord record = findActive(uuid).orElseThrow(() -> missing(uuid));
+        repairs.learn(record.getId(), copies.inspect(record.getId(), copies.servingGroups(record), down));
+        return record.getId();
+    }
+
+    private DatabaseRecord readActive(RecordBatch batch, int id, String uuid) {
+        return DatabaseRecords.read(batch, id)
+                .filter(record ->
+                        record.getState() == State.ACTIVE && record.getUuid().equals(uuid))
+                .orElseThrow(() -> missing(uuid));
+    }
+
+    private static DatabaseRecord writeNext(RecordBatch batch, DatabaseRecord.Builder record) {
+        DatabaseRecord next = record.setRevision(record.getRevision() + 1).build();
+        DatabaseRecords.write(batch, next);
+        return next;
+    }
+
+    /** See {@link #delete(String, Consumer)}. */
+    public void delete(String uuid) {
+        delete(uuid, _ -> {});
+    }
+
+    /**
+     * Deletes a database for good, and returns once the groups that served it have dropped its data.
+     *
+     * @param alsoDo checks or changes other records in the transaction that starts the deletion
+     */
+    public void delete(String uuid, Consumer<RecordBatch> alsoDo) {
+        DatabaseRecord deleting = store.compute(batch -> {
+            DatabaseRecord record = records.find(uuid)
+                    .flatMap(found -> DatabaseRecords.read(batch, found.getId()))
+                    .filter(found -> found.getState() != State.CREATING)
+                    .orElseThrow(() -> missing(uuid));
+            if (record.getState() == State.ACTIVE) {
+                requireNotMoving(record);
+                alsoDo.accept(batch);
+            }
+            batch.markAsRevocation();
+            return DatabaseRecords.writeDeleting(batch, record);
+        });
+        List<String> serving = copies.servingGroups(deleting);
+        GroupCopies.Survey dropped;
+        try {
+            dropped = repairs.drop(deleting.getId(), Set.of(), new HashMap<>());
+        } catch (CatalogException failed) {
+            throw unfinishedDeletion(failed.getMessage());
+        }
+        if (serving.stream().anyMatch(dropped.failures()::containsKey)) {
+            throw unfinishedDeletion(dropped.reason());
+        }
+        try {
+            if (dropped.isComplete()) {
+                repairs.forget(deleting.getId());
+            }
+        } catch (CatalogException failed) {
+            LOG.debug("the reconciler will remove the record of {}: {}", deleting.getName(), failed.getMessage());
+        }
+    }
+
+    private void requireNotMoving(DatabaseRecord record) {
+        if (groups.topology()
+                .move()
+                .filter(move -> move.getDatabase() == record.getId())
+                .isPresent()) {
+            throw Kind.CONFLICT.error(
+                    "the database is moving to another group, and nothing was deleted: try again when the move has ended");
+        }
+    }
+
+    private static CatalogException unfinishedDeletion(String reason) {
+        return Kind.UNKNOWN.error(
+                "the database no longer accepts clients, and the cluster will delete its data as soon as it can: "
+                        + reason);
+    }
+
+    /**
+     * Turns a configured database into a managed one, with the data, id, name, settings and tokens that it has on this
+     * node. Returns its record, also if it had been adopted for this owner before.
+     *
+     * @param isDryRun whether only to check, and to return the record that would be written
+     */
+    public DatabaseRecord adopt(String name, String owner, boolean isDryRun) {
+        groups.requireLevel(groups.metadataGroup());
+        store.sync();
+        Database database = configured.all().stream()
+                .filter(candidate -> candidate.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Kind.NOT_FOUND.error("this node's configuration has no such database"));
+        int id = database.id();
+        DatabaseRecord record = describe(database).toBuilder()
+                .setOwner(owner)
+                .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
+                .setCreatedMillis(System.currentTimeMillis())
+                .build();
+        RecordRules.check(record);
+        List<String> serving = copies.servingGroups(record);
+        serving.forEach(groups::requireLevel);
+        // The metadata group may have lost an earlier adoption, and a rotation or deletion after it.
+        GroupCopies.Survey survey = copies.inspect(id, serving, new HashMap<>());
+        if (!survey.isComplete()) {
+            throw Kind.UNAVAILABLE.error(survey.reason());
+        }
+        repairs.learn(id, survey);
+        if (isDryRun) {
+            return writeAdopted(store.newBatch(), record);
+        }
+        DatabaseRecord adopted = store.computeAfterSync(batch -> writeAdopted(batch, record));
+        var _ = copies.open(adopted, serving, new HashMap<>());
+        return adopted;
+    }
+
+    private DatabaseRecord writeAdopted(RecordBatch batch, DatabaseRecord record) {
+        Optional<DatabaseRecord> earlier = DatabaseRecords.read(batch, record.getId());
+        if (records.isDeleted(record.getId())) {
+            throw Kind.CONFLICT.error(
+                    "database " + record.getName() + " has been deleted: remove it from the configuration");
+        }
+        if (earlier.isEmpty()) {
+            DatabaseRecords.write(batch, record);
+        } else if (!earlier.get().getOwner().equals(record.getOwner())) {
+            throw Kind.CONFLICT.error("database " + record.getName() + " is already managed, and belongs to "
+                    + earlier.get().getOwner());
+        }
+        return earlier.orElse(record);
+    }
+}

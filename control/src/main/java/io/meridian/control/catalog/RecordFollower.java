@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RecordTable;
+import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.family.catalog.CatalogCommands;
+import io.meridian.router.route.GroupRoute;
+import io.meridian.router.route.InternalProposer;
+import io.meridian.rpc.Backoff;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's {@link RecordCopy} up to date. The local replica of the metadata group, or the replica feed, reports
+ * each change, and the follower then fetches what follows its revision. Thread-safe.
+ */
+final class RecordFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordFollower.class);
+
+    private static final long PAGE_BYTES = 256 << 10;
+
+    /** A replica that is staler than this may be cut off, and so the leader is polled instead. */
+    private static final long STALE_MILLIS = 5_000;
+
+    /** The least time between two fetches that clients cause with unknown tokens. */
+    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** After this many quick retries of a failed fetch, only the tick retries. */
+    private static final int QUICK_RETRIES = 5;
+
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(25), Duration.ofMillis(400));
+
+    private final GroupCalls groups;
+    private final RecordCopy copy;
+    private final BackgroundThread thread = new BackgroundThread("records");
+    private final Runnable followSoon = thread.coalesced(this::follow, Duration.ZERO);
+    private final Runnable syncFileSoon = thread.coalesced(this::syncFile, Duration.ofSeconds(1));
+
+    // These are guarded by the monitor.
+    private @Nullable GroupView watched;
+    private Runnable unwatch = () -> {};
+    private @Nullable CompletableFuture<Boolean> nextSync;
+    private long lastSyncNanos = System.nanoTime() - REFRESH_NANOS;
+    private boolean isClosed;
+
+    // These three are used only by the thread.
+    private final RecordFile file;
+    private long pageBytes = PAGE_BYTES;
+    private int failures;
+
+    private volatile boolean isBehind = true;
+    private volatile boolean hasFetched;
+
+    /** Loads the copy from the data directory. */
+    RecordFollower(GroupCalls groups, RecordCopy copy, Path directory) {
+        this.groups = groups;
+        this.copy = copy;
+        this.file = new RecordFile(directory);
+        file.read().ifPresent(copy::apply);
+    }
+
+    /** Follows the route to the metadata group, and retries a failed fetch. Does not block. */
+    synchronized void tick() {
+        GroupRoute route = route().orElse(null);
+        if (route == null || isClosed) {
+            return;
+        }
+        GroupView view = route.view();
+        if (!view.equals(watched)) {
+            unwatch.run();
+            watched = view;
+            int number = view instanceof Replica ? AclUsers.NUMBER : 0;
+            unwatch = view.whenChanged(OpenDatabases.SYSTEM_ID, number, RecordTable.CHANGED, followSoon);
+            isBehind = true;
+        }
+        if (mayHaveRecords()
+                && (isBehind || isCutOff(view) || !History.of(route).equals(copy.history()))) {
+            followSoon.run();
+        }
+    }
+
+    private Optional<GroupRoute> route() {
+        return groups.route(groups.metadataGroup());
+    }
+
+    /** Nodes of earlier versions are not asked, because they do not know the query. */
+    private boolean mayHaveRecords() {
+        return copy.revision() > 0 || groups.hasLevel(groups.metadataGroup());
+    }
+
+    private static boolean isCutOff(GroupView view) {
+        return !view.isLive() || view.stalenessMillis() > STALE_MILLIS;
+    }
+
+    /** Whether the node can fetch records that it has not fetched since it started. */
+    boolean isLoading() {
+        if (hasFetched
+                || !mayHaveRecords()
+                || route().filter(route -> route.view().isLive()).isEmpty()) {
+            return false;
+        }
+        followSoon.run();
+        return true;
+    }
+
+    /**
+     * Fetches all changes that were committed before this call. Concurrent calls share one attempt.
+     *
+     * @param isPaced whether to keep a pause after the previous attempt
+     * @return fails with a {@link CatalogException}
+     */
+    synchronized CompletableFuture<Boolean> sync(boolean isPaced) {
+        CompletableFuture<Boolean> shared = nextSync;
+        if (shared == null) {
+            shared = new CompletableFuture<>();
+            nextSync = shared;
+            long delayNanos = isPaced ? Math.max(0, lastSyncNanos + REFRESH_NANOS - System.nanoTime()) : 0;
+            if (!thread.schedule(this::runSync, delayNanos)) {
+                failNextSync();
+            }
+        }
+        return shared;
+    }
+
+    private synchronized @Nullable CompletableFuture<Boolean> takeNextSync() {
+        CompletableFuture<Boolean> taken = nextSync;
+        nextSync = null;
+        lastSyncNanos = System.nanoTime();
+        return taken;
+    }
+
+    private void failNextSync() {
+        CompletableFuture<Boolean> waiting = takeNextSync();
+        if (waiting != null) {
+            waiting.completeExceptionally(Kind.UNAVAILABLE.error("the node is stopping"));
+        }
+    }
+
+    private void runSync() {
+        CompletableFuture<Boolean> waiting = takeNextSync();
+        if (waiting == null) {
+            return;
+        }
+        try {
+            if (mayHaveRecords() || !isHeldBelowLevel()) {
+                fetch(true);
+            }
+            waiting.complete(true);
+        } catch (RuntimeException failed) {
+            waiting.completeExceptionally(failed);
+        }
+    }
+
+    private boolean isHeldBelowLevel() {
+        return route().map(GroupRoute::localReplica)
+                .filter(own -> own.isServing()
+                        && !own.nodesBelowLevel(FeatureLevels.LEVEL_3).isEmpty())
+                .isPresent();
+    }
+
+    private void follow() {
+        isBehind = true;
+        if (!mayHaveRecords()) {
+            return;
+        }
+        try {
+            fetchNearestOrNewest();
+            isBehind = false;
+            failures = 0;
+        } catch (CatalogException failed) {
+            LOG.debug("cannot fetch the records yet: {}", failed.getMessage());
+            if (failures < QUICK_RETRIES) {
+                var _ = thread.schedule(followSoon, BACKOFF.delayNanos(failures++, 0));
+            }
+        }
+    }
+
+    private void fetchNearestOrNewest() {
+        GroupView view = route().map(GroupRoute::view).orElse(null);
+        if (view == null || view.isLive()) {
+            fetch(false);
+        }
+        if (view != null && isCutOff(view)) {
+            // The replica may have had all there is, as when the group has no leader.
+            fetch(true);
+        }
+    }
+
+    /** @param isNewest whether to ask the leader, rather than the nearest replica */
+    private void fetch(boolean isNewest) {
+        History history = copy.history();
+        long from = copy.revision();
+        Fetched first = fetchPage(from, isNewest);
+        boolean continues = first.history().equals(history)
+                && first.page().compactedRevision() <= from
+                && (!isNewest || first.page().revision() >= from);
+        RecordCopy.Update update;
+        if (continues) {
+            update = fetchRest(first, from, false, isNewest);
+        } else {
+            // A lagging replica must not replace the copy, because that would undo changes that the group still has.
+            boolean needsLeader = isNewest || (from > 0 && !first.history().equals(history));
+            Fetched start = from == 0 ? first : fetchPage(0, needsLeader);
+            update = fetchRest(start, start.page().revision(), true, needsLeader);
+        }
+        if (update.isComplete() || !update.entries().isEmpty()) {
+            copy.apply(update);
+            file.write(update, copy);
+            if (file.needsSync()) {
+                syncFileSoon.run();
+            }
+        }
+        hasFetched = true;
+    }
+
+    /**
+     * Collects all pages, so that a change of several records is never applied in part.
+     *
+     * @param knownRevision deletions after this revision must not be missed
+     */
+    private RecordCopy.Update fetchRest(Fetched first, long knownRevision, boolean isComplete, boolean isNewest) {
+        RecordTable.Page page = first.page();
+        List<RecordTable.Entry> entries = new ArrayList<>(page.entries());
+        while (page.hasMore()) {
+            Fetched next = fetchPage(entries.getLast().revision(), isNewest);
+            if (!next.history().equals(first.history())
+                    || next.page().revision() < page.revision()
+                    || next.page().compactedRevision() > knownRevision) {
+                throw Kind.UNAVAILABLE.error("the records changed too much while they were fetched");
+            }
+            page = next.page();
+            entries.addAll(page.entries());
+        }
+        return new RecordCopy.Update(first.history(), page.revision(), isComplete, entries);
+    }
+
+    private record Fetched(History history, RecordTable.Page page) {}
+
+    private Fetched fetchPage(long after, boolean isNewest) {
+        while (true) {
+            InternalProposer.Result result = groups.readOnce(
+                    groups.metadataGroup(),
+                    OpenDatabases.SYSTEM_ID,
+                    CatalogCommands.changesLine(after, pageBytes),
+                    isNewest);
+            boolean isTooLarge =
+                    result.reply() instanceof Reply.Failure failure && failure.kind() == FailureKind.REPLY_TOO_LARGE;
+            if (!isTooLarge || pageBytes == 0) {
+                RecordTable.Page page = RecordTable.Page.readFrom(new ByteReader(GroupCalls.bulkOf(result)));
+                return new Fetched(History.of(result.entry()), page);
+            }
+            // The other node has a low limits.reply-bytes.
+            pageBytes /= 2;
+        }
+    }
+
+    private void syncFile() {
+        file.sync(copy);
+        if (file.needsSync()) {
+            syncFileSoon.run();
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+            unwatch.run();
+        }
+        thread.close();
+        failNextSync();
+        file.sync(copy);
+        file.close();
+    }
+}

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.Args;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.router.route.InternalProposer;
+import io.meridian.rpc.Backoff;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Small records by key, replicated in the metadata group and copied to every node (ADR 0076). Backups of that group
+ * include them.
+ *
+ * <p>Reads use the node's copy: they never block, and work while the group has no leader. The other methods block, and
+ * throw {@link CatalogException}. Thread-safe.
+ */
+public final class RecordStore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordStore.class);
+
+    /** The longest wait for one attempt to reach the leader, which may queue behind another. */
+    private static final long SYNC_MILLIS = 3_000;
+
+    /** How long a commit waits for the nearest replica, before it asks the leader for its own change. */
+    private static final long NEAREST_MILLIS = 50;
+
+    private static final Duration REVOCATION_WAIT = Duration.ofSeconds(1);
+
+    private static final Backoff CONFLICT_BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(64));
+
+    private final GroupCalls groups;
+    private final RecordCopy copy = new RecordCopy();
+    private final RecordFollower follower;
+
+    /** A change of one record: {@code before} is empty if it was added, and {@code after} if it was deleted. */
+    public record Change(String key, Optional<StoredRecord> before, Optional<StoredRecord> after) {}
+
+    /** Loads the copy that the node has in its data directory. The first {@link #tick} starts to follow the group. */
+    public RecordStore(GroupCalls groups, Path directory) {
+        this.groups = groups;
+        this.follower = new RecordFollower(groups, copy, directory);
+    }
+
+    /** Call about once a second, and after each topology change. Does not block. */
+    public void tick() {
+        follower.tick();
+    }
+
+    public Optional<StoredRecord> get(String key) {
+        return copy.get(key);
+    }
+
+    /** The records whose keys start with a prefix, in order of key. */
+    public List<StoredRecord> list(String prefix) {
+        return stream(prefix).toList();
+    }
+
+    /** Like {@link #list}, without copying; it may or may not show changes that are applied meanwhile. */
+    public Stream<StoredRecord> stream(String prefix) {
+        return copy.withPrefix(prefix);
+    }
+
+    /**
+     * Registers a listener, and passes it all current records as additions. It is then called after each update of the
+     * copy, one update at a time, and must not block. It may miss intermediate values. A failover or a restore can
+     * bring back earlier ones.
+     */
+    public void onChange(Consumer<List<Change>> listener) {
+        copy.onChange(listener);
+    }
+
+    /** Whether the node is about to fetch the changes that it has missed while it was down. */
+    public boolean isLoading() {
+        return follower.isLoading();
+    }
+
+    History history() {
+        return copy.history();
+    }
+
+    /**
+     * Waits until the copy and its listeners have every change that was committed before this call. Throws if the
+     * metadata group has no leader within the request timeout.
+     */
+    public void sync() {
+        long deadlineNanos = groups.deadlineNanos();
+        while (true) {
+            try {
+                syncOnce();
+                return;
+            } catch (CatalogException failed) {
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    throw failed;
+                }
+                GroupCalls.pause(GroupCalls.RETRY_MILLIS);
+            }
+        }
+    }
+
+    /** Like {@link #sync} with one attempt, for readers that prefer a possibly stale copy to an error. */
+    public boolean trySync() {
+        try {
+            syncOnce();
+            return true;
+        } catch (CatalogException failed) {
+            LOG.debug("using the local copy of the records: {}", failed.getMessage());
+            return false;
+        }
+    }
+
+    private void syncOnce() {
+        try {
+            var _ = follower.sync(false).get(SYNC_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof CatalogException refused) {
+                throw Kind.UNAVAILABLE.error(refused.getMessage());
+            }
+            throw new IllegalStateException("the records cannot be fetched", failed);
+        } catch (TimeoutException _) {
+            throw Kind.UNAVAILABLE.error("the metadata group " + groups.metadataGroup() + " does not answer");
+        } catch (InterruptedException _) {
+            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+        }
+    }
+
+    /** Like {@link #trySync} without blocking, and at a bounded rate, for requests that anyone can cause. */
+    public CompletableFuture<Boolean> refresh() {
+        return follower.sync(true)
+                .handle((_, failure) -> failure == null)
+                .completeOnTimeout(false, SYNC_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Starts a transaction on the node's copy, for {@link #commit}. */
+    public RecordBatch newBatch() {
+        return new RecordBatch(copy::get);
+    }
+
+    /**
+     * Applies a batch atomically, and waits for the node's copy to show it. Returns false, and changes nothing, if a
+     * record that the batch has read has changed.
+     */
+    public boolean commit(RecordBatch batch) {
+        if (batch.isEmpty()) {
+            return true;
+        }
+        Args line = batch.toLine();
+        String group = groups.metadataGroup();
+        groups.requireLevel(group);
+        InternalProposer.Result result = groups.write(group, OpenDatabases.SYSTEM_ID, line);
+        if (result.reply() instanceof Reply.Nil) {
+            return false;
+        }
+        if (!(result.reply() instanceof Reply.Int(long revision))) {
+            throw result.reply() instanceof Reply.Failure failure && failure.kind() == FailureKind.OOM
+                    ? Kind.CONFLICT.error(failure.detail() + ": delete some first")
+                    : GroupCalls.errorOf(result);
+        }
+        if (!awaitNearest(History.of(result.entry()), revision)) {
+            var _ = trySync();
+        }
+        if (batch.isRevocation()) {
+            groups.awaitReplicas(result.entry(), REVOCATION_WAIT);
+        }
+        return true;
+    }
+
+    private boolean awaitNearest(History history, long revision) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NEAREST_MILLIS);
+        try {
+            while (true) {
+                CompletableFuture<Boolean> next = copy.nextUpdate();
+                if (copy.history().equals(history) && copy.revision() >= revision) {
+                    return true;
+                }
+                var _ = next.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (TimeoutException | ExecutionException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /**
+     * Runs a transaction on the latest records and commits it. After a conflict it runs again, until the request
+     * timeout. The transaction may throw to give up.
+     */
+    public void change(Consumer<RecordBatch> transaction) {
+        var _ = compute(batch -> {
+            transaction.accept(batch);
+            return true;
+        });
+    }
+
+    /** Like {@link #change}; returns the result of the run that was committed. */
+    public <T> T compute(Function<RecordBatch, T> transaction) {
+        sync();
+        return computeAfterSync(transaction);
+    }
+
+    /** Like {@link #compute}, for a caller that has just synced or committed. */
+    <T> T computeAfterSync(Function<RecordBatch, T> transaction) {
+        long deadlineNanos = groups.deadlineNanos();
+        for (int conflicts = 0; ; conflicts++) {
+            RecordBatch batch = newBatch();
+            T result = transaction.apply(batch);
+            if (commit(batch)) {
+                return result;
+            }
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw Kind.UNAVAILABLE.error("too many other requests are changing the same record");
+            }
+            GroupCalls.pause(TimeUnit.NANOSECONDS.toMillis(
+                    CONFLICT_BACKOFF.withJitter(ThreadLocalRandom.current()).delayNanos(conflicts, 0)));
+            sync();
+        }
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.RegionId;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.State;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings one database's record and its groups' copies into agreement, and completes its deletion. Any node may do so at
+ * any time, because every step is idempotent or a compare-and-set. Thread-safe; its methods block, and throw
+ * {@link CatalogException}.
+ */
+final class Repairs {
+    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+
+    private final GroupCalls groups;
+    private final RecordStore store;
+    private final DatabaseRecords records;
+    private final GroupCopies copies;
+    private final List<ManagedDatabases.DropHook> hooks = new CopyOnWriteArrayList<>();
+
+    Repairs(GroupCalls groups, RecordStore store, DatabaseRecords records, GroupCopies copies) {
+        this.groups = groups;
+        this.store = store;
+        this.records = records;
+        this.copies = copies;
+    }
+
+    void beforeDrop(ManagedDatabases.DropHook hook) {
+        hooks.add(hook);
+    }
+
+    /**
+     * Does whatever a database still needs; throws if that is not possible yet. The caller has synced the store.
+     *
+     * @param holders groups that are known to have a copy, or to have dropped it
+     * @param down see {@link GroupCopies#inspect}
+     */
+    void settle(int id, Set<String> holders, Map<String, CatalogException> down) {
+        if (!records.isDeleted(id)) {
+            Set<String> asked = new TreeSet<>(holders);
+            records.find(id).ifPresent(record -> asked.addAll(copies.servingGroups(record)));
+            GroupCopies.Survey survey = copies.inspect(id, asked, down);
+            learn(id, survey);
+            if (!records.isDeleted(id)) {
+                if (!survey.isComplete()
+                        && records.find(id).filter(Repairs::isActive).isEmpty()) {
+                    throw Kind.UNAVAILABLE.error(survey.reason());
+                }
+                records.find(id).ifPresent(record -> finishOrWithdraw(record, survey, down));
+            }
+        }
+        if (records.isDeleted(id)) {
+            GroupCopies.Survey dropped = drop(id, holders, down);
+            if (!dropped.isComplete()) {
+                throw Kind.UNAVAILABLE.error(dropped.reason());
+            }
+            forget(id);
+        }
+    }
+
+    private static boolean isActive(DatabaseRecord record) {
+        return record.getState() == State.ACTIVE;
+    }
+
+    private void finishOrWithdraw(
+            DatabaseRecord record, GroupCopies.Survey survey, Map<String, CatalogException> down) {
+        if (!isActive(record)) {
+            // Its group has no copy, or learn would have activated it. So nobody has been able to write to it.
+            LOG.info("database {} was not created completely, and is withdrawn", record.getName());
+            var _ = withdraw(record.getId());
+            return;
+        }
+        Map<String, DatabaseRecord> held = survey.copies();
+        List<String> outdated = copies.servingGroups(record).stream()
+                .filter(group -> !record.equals(held.get(group)))
+                .toList();
+        GroupCopies.Survey opened = copies.open(record, outdated, down);
+        if (!opened.isComplete()) {
+            throw Kind.UNAVAILABLE.error(opened.reason());
+        }
+        for (String group : outdated) {
+            if (!record.equals(opened.copies().get(group))) {
+                throw Kind.UNAVAILABLE.error(
+                        groups.exists(group)
+                                ? "group " + group + " has not accepted the database's record"
+                                : "the cluster has no group " + group + ", which has the database's keys");
+            }
+        }
+    }
+
+    /** Gives up a creation, unless it has been completed meanwhile; returns the record in that case. */
+    Optional<DatabaseRecord> withdraw(int id) {
+        return store.compute(batch -> {
+            Optional<DatabaseRecord> now = DatabaseRecords.read(batch, id);
+            now.filter(record -> record.getState() == State.CREATING)
+                    .ifPresent(record -> DatabaseRecords.writeDeleting(batch, record));
+            return now.filter(Repairs::isActive);
+        });
+    }
+
+    /** Updates a record with whatever its groups know better: a drop, a later revision, or that it exists at all. */
+    void learn(int id, GroupCopies.Survey survey) {
+        Map<String, DatabaseRecord> held = survey.copies();
+        Optional<DatabaseRecord> known = records.find(id).filter(record -> groups.exists(record.getFirstGroup()));
+        if (!survey.isDropped() && held.values().stream().allMatch(copy -> known.equals(Optional.of(copy)))) {
+            return;
+        }
+        // The store is synced after the survey, so a copy that is ahead of its record has survived a loss.
+        Optional<String> repair = store.compute(batch -> {
+            DatabaseRecord record = DatabaseRecords.read(batch, id).orElse(null);
+            if (record == null ? records.isGone(id) : record.getState() == State.DELETING) {
+                return Optional.empty();
+            }
+            return survey.isDropped() ? learnDrop(batch, id, record) : learnCopies(batch, record, survey);
+        });
+        repair.ifPresent(what -> LOG.info("database {}: {}", id, what));
+    }
+
+    private static Optional<String> learnDrop(RecordBatch batch, int id, @Nullable DatabaseRecord record) {
+        if (record == null) {
+            DatabaseRecords.writeGone(batch, id);
+        } else {
+            var _ = DatabaseRecords.writeDeleting(batch, record);
+        }
+        return Optional.of("a group has dropped it, so its deletion is recorded again");
+    }
+
+    private Optional<String> learnCopies(
+            RecordBatch batch, @Nullable DatabaseRecord record, GroupCopies.Survey survey) {
+        // Without a record, wait for all groups: one that does not answer may have dropped the database.
+        if (record == null && !survey.isComplete()) {
+            return Optional.empty();
+        }
+        DatabaseRecord merged = record;
+        for (DatabaseRecord copy : survey.copies().values()) {
+            if (merged == null || merged.getState() == State.CREATING) {
+                merged = copy;
+            } else if (merged.getUuid().equals(copy.getUuid())) {
+                merged = RecordRules.merge(merged, copy);
+            }
+        }
+        if (merged == null) {
+            return Optional.empty();
+        }
+        merged = withExistingGroup(merged, survey);
+        if (merged.equals(record)) {
+            return Optional.empty();
+        }
+        DatabaseRecords.write(batch, withFreeLabel(batch, merged));
+        return Optional.of("its record was " + (record == null ? "rebuilt" : "updated") + " from its group's copy");
+    }
+
+    /** Follows a group that was restored under another region's name. */
+    private DatabaseRecord withExistingGroup(DatabaseRecord record, GroupCopies.Survey survey) {
+        Set<String> holders = survey.copies().keySet();
+        if (groups.exists(record.getFirstGroup())
+                || holders.size() != 1
+                || groups.layoutOf(Database.of(record)).generation() > 0) {
+            return record;
+        }
+        GroupId group = GroupId.parse(holders.iterator().next());
+        String home = groups.topology().group(group).home().name();
+        List<String> readRegions = record.getPlacement().getReadRegionsList().stream()
+                .filter(region -> !region.equals(home)
+                        && !groups.topology().nodesOf(new RegionId(region)).isEmpty())
+                .toList();
+        return record.toBuilder()
+                .setRevision(record.getRevision() + 1)
+                .setFirstGroup(group.toString())
+                .setPlacement(record.getPlacement().toBuilder()
+                        .setHome(home)
+                        .clearReadRegions()
+                        .addAllReadRegions(readRegions))
+                .build();
+    }
+
+    /** Another database may have taken the label while the record was lost; this one then goes by its fixed name. */
+    private static DatabaseRecord withFreeLabel(RecordBatch batch, DatabaseRecord record) {
+        DatabaseRecord renamed = record;
+        for (int attempt = 1;
+                DatabaseRecords.holderOfLabel(batch, renamed).orElse(record.getId()) != record.getId();
+                attempt++) {
+            renamed = record.toBuilder()
+                    .setRevision(record.getRevision() + 1)
+                    .setLabel(record.getName() + (attempt == 1 ? "" : "-" + attempt))
+                    .build();
+        }
+        return renamed;
+    }
+
+    /**
+     * Runs the hooks for a database that is being deleted, and then drops it in all groups that may have some of it.
+     * Throws if a hook fails.
+     */
+    GroupCopies.Survey drop(int id, Set<String> holders, Map<String, CatalogException> down) {
+        Set<String> all = new LinkedHashSet<>();
+        records.find(id).ifPresent(record -> {
+            // A withdrawn database has never had a client.
+            if (record.getRevision() > RecordRules.FIRST_ACTIVE_REVISION) {
+                hooks.forEach(hook -> run(hook, record));
+            }
+            all.addAll(copies.servingGroups(record));
+        });
+        all.addAll(holders);
+        all.addAll(copies.groupsInMoves(id));
+        return copies.drop(id, all, down);
+    }
+
+    private static void run(ManagedDatabases.DropHook hook, DatabaseRecord record) {
+        try {
+            hook.run(record);
+        } catch (InterruptedException _) {
+            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+        } catch (IOException | TimeoutException failed) {
+            throw Kind.UNAVAILABLE.error(String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /** Removes the record of a database that all its groups have dropped. */
+    void forget(int id) {
+        var _ = store.computeAfterSync(batch -> {
+            boolean isDeleting = DatabaseRecords.read(batch, id)
+                    .filter(record -> record.getState() == State.DELETING)
+                    .isPresent();
+            if (isDeleting) {
+                DatabaseRecords.writeGone(batch, id);
+            }
+            return isDeleting;
+        });
+    }
+}

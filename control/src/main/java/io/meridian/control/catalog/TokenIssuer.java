@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.DatabaseToken;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecordOrBuilder;
+import io.meridian.proto.UserRecord;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Makes the tokens of managed databases. With a key they are derived from the record, so that any node with that key
+ * can show them again; without one they are random. Records hold only their digests. Thread-safe.
+ */
+final class TokenIssuer {
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private final Optional<AccessToken> key;
+    private final SecureRandom random = new SecureRandom();
+
+    /** @param key the digest of the configured key, which serves as the HMAC key */
+    TokenIssuer(Optional<AccessToken> key) {
+        this.key = key;
+    }
+
+    /** Gives all of a record's users new tokens, and returns them. */
+    DatabaseTokens issue(DatabaseRecord.Builder record) {
+        // A plain counter would repeat a generation, and so its tokens, after a failover has lost a rotation.
+        record.setTokenGeneration(Math.max(record.getTokenGeneration() + 1, System.currentTimeMillis()));
+        Map<String, String> tokens = new HashMap<>();
+        for (UserRecord.Builder user : record.getUsersBuilderList()) {
+            String token = derive(record, user.getName()).orElseGet(() -> randomToken(record.getId()));
+            user.setTokenSha256(AccessToken.of(token).sha256());
+            tokens.put(user.getName(), token);
+        }
+        return new DatabaseTokens(tokens);
+    }
+
+    /** The tokens that this node can derive again: none that are random, configured, or made with another key. */
+    DatabaseTokens recover(DatabaseRecord record) {
+        Map<String, String> tokens = new HashMap<>();
+        for (UserRecord user : record.getUsersList()) {
+            derive(record, user.getName())
+                    .filter(token -> AccessToken.of(token).sha256().equals(user.getTokenSha256()))
+                    .ifPresent(token -> tokens.put(user.getName(), token));
+        }
+        return new DatabaseTokens(tokens);
+    }
+
+    private Optional<String> derive(DatabaseRecordOrBuilder record, String user) {
+        String message = String.join(
+                "\n",
+                "meridian database token",
+                record.getUuid(),
+                Integer.toString(record.getId()),
+                user,
+                Long.toString(record.getTokenGeneration()));
+        return key.map(secret -> DatabaseToken.of(record.getId(), hmac(secret, message)));
+    }
+
+    private static byte[] hmac(AccessToken secret, String message) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(HexFormat.of().parseHex(secret.sha256()), ALGORITHM));
+            return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, impossible);
+        }
+    }
+
+    private String randomToken(int id) {
+        byte[] secret = new byte[DatabaseToken.SECRET_BYTES];
+        random.nextBytes(secret);
+        return DatabaseToken.of(id, secret);
+    }
+}

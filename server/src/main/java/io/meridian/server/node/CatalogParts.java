@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.control.catalog.CatalogFollower;
+import io.meridian.control.catalog.DatabaseOperations;
+import io.meridian.control.catalog.GroupCalls;
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.catalog.Reconciler;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.doctor.Doctor;
+import io.meridian.control.operation.OperationRegistry;
+import io.meridian.router.Router;
+import io.meridian.server.admin.Health;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Store;
+import java.util.Optional;
+
+/** Wires the components that manage databases at run time, and keeps the router's catalog in step with them. */
+public final class CatalogParts implements AutoCloseable {
+    private final GroupCalls groups;
+    private final RecordStore records;
+    private final ManagedDatabases databases;
+    private final CatalogFollower follower;
+    private final Reconciler reconciler;
+    private volatile boolean isStarted;
+
+    /** Fills the catalog from the data directory, so that the node knows its databases before clients connect. */
+    CatalogParts(NodeConfig config, Store store, Router router) {
+        this.groups = new GroupCalls(router);
+        this.records = new RecordStore(groups, config.data());
+        ManagedDatabases.Settings settings = new ManagedDatabases.Settings(
+                config.catalog().tokenKey(),
+                config.catalog().databasesMax(),
+                config.limits().maxMemoryPolicy());
+        this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
+        this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
+        this.reconciler = new Reconciler(store, groups, records, databases);
+        tick();
+    }
+
+    /** Lets this node finish interrupted changes. All drop hooks and the group allocator must be in place. */
+    void start(OperationRegistry operations, Doctor doctor, Health health) {
+        new DatabaseOperations(records, databases).addTo(operations);
+        doctor.check("databases", reconciler::findings);
+        health.addReadinessCheck(
+                "databases",
+                () -> records.isLoading() ? Optional.of("is loading the managed databases") : Optional.empty());
+        isStarted = true;
+    }
+
+    /** Call about once a second, and after each topology change. */
+    void tick() {
+        records.tick();
+        follower.tick();
+        if (isStarted) {
+            reconciler.tick();
+        }
+    }
+
+    public GroupCalls groups() {
+        return groups;
+    }
+
+    public RecordStore records() {
+        return records;
+    }
+
+    public ManagedDatabases databases() {
+        return databases;
+    }
+
+    @Override
+    public void close() {
+        reconciler.close();
+        follower.close();
+        records.close();
+    }
+}
