@@ -140,7 +140,8 @@ public final class Meters implements MetricRegistry, AutoCloseable {
         counter(name, doc, labels, () -> (double) value.getAsLong());
     }
 
-    private void counter(String name, String doc, Map<String, String> labels, DoubleSupplier value) {
+    /** Registers a counter of fractional values, such as seconds. */
+    public void counter(String name, String doc, Map<String, String> labels, DoubleSupplier value) {
         add(new Series(name, labels), new Series.CounterSource(doc, value));
     }
 

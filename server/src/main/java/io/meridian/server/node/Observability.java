@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.doctor.TimeCheck;
 import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.LoadChecks;
@@ -40,6 +41,9 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
                         catalog.databases().stream()
                                 .filter(database -> store.memoryBytes(database.id()) > 0)
                                 .toList()));
+        doctor.check(
+                "time budgets",
+                () -> TimeCheck.findings(serving.router().quotas().timeBudgets(), serving.router().catalog()));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));

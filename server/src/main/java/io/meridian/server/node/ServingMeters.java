@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
@@ -132,6 +133,17 @@ final class ServingMeters {
                 "The maximum number of clients, for RESP and HTTP each: limits.connections.",
                 Map.of(),
                 serving::maxClients);
+        TimeBudgets budgets = router.quotas().timeBudgets();
+        meters.counter(
+                "meridian.time.charged.seconds",
+                "Time that this node has charged to the time budgets of databases.",
+                Map.of(),
+                () -> budgets.chargedNanos() / 1e9);
+        meters.count(
+                "meridian.time.refused.commands",
+                "Commands refused because a database had used up its time budget.",
+                Map.of(),
+                budgets::refusals);
         meters.count("meridian.connections.received", "Connections accepted.", Map.of(), counters::accepted);
         meters.count(
                 "meridian.net.input.bytes",
