@@ -341,6 +341,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     @Override
+    public <T> boolean readSoon(int database, Supplier<T> reads, Executor back, Consumer<T> then) {
+        return state.lock().readSoon(database, reads, back, then);
+    }
+
+    @Override
     public Optional<AclUsers> users(int database) {
         return isReadable() ? Optional.of(state.users(database)) : Optional.empty();
     }

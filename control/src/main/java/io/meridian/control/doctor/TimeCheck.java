@@ -16,7 +16,8 @@ public final class TimeCheck {
     /** The findings of this node, the busiest database first. */
     public static List<Finding> findings(TimeBudgets budgets, Catalog catalog) {
         return budgets.throttled().stream()
-                .sorted(Comparator.comparingLong(TimeBudgets.Throttled::usedNanos).reversed())
+                .sorted(Comparator.comparingLong(TimeBudgets.Throttled::usedNanos)
+                        .reversed())
                 .flatMap(busy -> catalog.find(busy.database()).map(database -> finding(database, busy)).stream())
                 .toList();
     }

@@ -106,6 +106,11 @@ public interface Replica extends GroupView {
         return true;
     }
 
+    /** The same for {@link #tryRead}s of a single database, which need not wait for another database's script. */
+    default <T> boolean readSoon(int database, Supplier<T> reads, Executor back, Consumer<T> then) {
+        return readSoon(reads, back, then);
+    }
+
     /** The same for reads without a result. */
     default void readSoon(Runnable reads) {
         Supplier<Boolean> all = () -> {

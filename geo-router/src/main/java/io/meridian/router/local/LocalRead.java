@@ -65,6 +65,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
         if (!checked.isLocked()) {
             proceed(firstTry, level, completionExecutor, completion);
         } else if (!replica.readSoon(
+                database,
                 () -> tryShort(checked, level),
                 completionExecutor,
                 later -> proceed(later, level, completionExecutor, completion))) {

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +61,14 @@ public final class GroupLock {
     private final AtomicInteger waitingWriters = new AtomicInteger();
     // Each runs under the shared lock, and returns an action to run after the lock is released.
     private final Queue<Supplier<Runnable>> deferred = new ConcurrentLinkedQueue<>();
+    // Deferred queries that may take the bypass.
+    private final Queue<Bypassing> bypassing = new ConcurrentLinkedQueue<>();
+    // The threads that wait for the bypass, and the queries in that queue.
+    private final AtomicInteger waitingForBypass = new AtomicInteger();
     private final AtomicBoolean isDeferring = new AtomicBoolean();
     private final Executor reader = OnDemandThread.named("meridian-store-reads");
+
+    private record Bypassing(int database, Supplier<Runnable> read) {}
 
     /** Acquires the shared lock, blocking as long as necessary. */
     public long lockShared() {
@@ -121,7 +128,9 @@ public final class GroupLock {
             return stamp;
         }
         long startNanos = System.nanoTime();
+        int bypassers = mayBypass(database) ? 1 : 0;
         waitingReaders.incrementAndGet();
+        waitingForBypass.addAndGet(bypassers);
         try {
             for (int spin = 0; stamp == 0 && spin < SPINS && mayBypass(database); spin++) {
                 Thread.onSpinWait();
@@ -133,6 +142,7 @@ public final class GroupLock {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
+            waitingForBypass.addAndGet(-bypassers);
             waitingReaders.decrementAndGet();
         }
         if (stamp == 0) {
@@ -221,9 +231,16 @@ public final class GroupLock {
         waitingWriters.decrementAndGet();
     }
 
-    /** Whether a thread is waiting for the shared lock or the bypass. */
-    public boolean isReaderWaiting() {
-        return waitingReaders.get() > 0;
+    /** Whether a query is waiting for the bypass to open. */
+    public boolean isBypassWanted() {
+        return waitingForBypass.get() > 0;
+    }
+
+    /** Pauses with the bypass open, so that the queries that wait for it can take it. */
+    public void letBypassersPass() {
+        for (int i = 0; i < PASS_PAUSES && isBypassWanted(); i++) {
+            LockSupport.parkNanos(PASS_PAUSE_NANOS);
+        }
     }
 
     public void unlockShared(long stamp) {
@@ -236,12 +253,23 @@ public final class GroupLock {
 
     /** See {@link io.meridian.engine.entry.Replica#readSoon(Supplier, Executor, Consumer)}. */
     public <T> boolean readSoon(Supplier<T> reads, Executor back, Consumer<T> then) {
-        long stamp = tryLockShared();
+        return readSoon(NO_DATABASE, reads, back, then);
+    }
+
+    /** The same for queries of a single database, which may take the bypass. */
+    public <T> boolean readSoon(int database, Supplier<T> reads, Executor back, Consumer<T> then) {
+        long stamp = database == NO_DATABASE ? tryLockShared() : tryLockShared(database);
         if (stamp == 0) {
-            deferred.add(() -> {
+            Supplier<Runnable> read = () -> {
                 T result = reads.get();
                 return () -> back.execute(() -> then.accept(result));
-            });
+            };
+            if (database == NO_DATABASE || database == excluded) {
+                deferred.add(read);
+            } else {
+                waitingForBypass.incrementAndGet();
+                bypassing.add(new Bypassing(database, read));
+            }
             startReader();
             return false;
         }
@@ -249,7 +277,7 @@ public final class GroupLock {
         try {
             result = reads.get();
         } finally {
-            lock.unlockRead(stamp);
+            unlockShared(stamp);
         }
         then.accept(result);
         return true;
@@ -264,8 +292,11 @@ public final class GroupLock {
     private void runDeferred() {
         List<Runnable> afterwards = new ArrayList<>();
         long askedNanos = System.nanoTime();
-        long stamp = lockShared();
+        long stamp = lockServingBypass();
         try {
+            for (Bypassing next = nextBypassing(); next != null; next = nextBypassing()) {
+                deferred.add(next.read);
+            }
             // The readers may block the applier for as long as it has blocked them.
             long gotNanos = System.nanoTime();
             long sliceNanos = Math.max(BRIEF_NANOS, gotNanos - askedNanos);
@@ -278,9 +309,54 @@ public final class GroupLock {
             lock.unlockRead(stamp);
         }
         afterwards.forEach(GroupLock::logFailure);
-        if (!deferred.isEmpty()) {
+        if (!deferred.isEmpty() || !bypassing.isEmpty()) {
             startReader();
         }
+    }
+
+    /** Acquires the shared lock for the deferred reads, and meanwhile runs those that the bypass admits. */
+    private long lockServingBypass() {
+        long stamp = lock.tryReadLock();
+        waitingReaders.incrementAndGet();
+        try {
+            while (stamp == 0) {
+                runBypassing();
+                stamp = lock.tryReadLock(bypassing.isEmpty() ? BRIEF_NANOS : WRITE_PAUSE_NANOS, TimeUnit.NANOSECONDS);
+            }
+            return stamp;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return lock.readLock();
+        } finally {
+            waitingReaders.decrementAndGet();
+        }
+    }
+
+    private void runBypassing() {
+        for (Bypassing next = bypassing.peek(); next != null; next = bypassing.peek()) {
+            long stamp = tryBypass(next.database);
+            if (stamp == 0 && next.database != excluded) {
+                return;
+            }
+            Supplier<Runnable> read = next.read;
+            var _ = nextBypassing();
+            if (stamp == 0) {
+                deferred.add(read);
+            } else {
+                List<Runnable> afterwards = new ArrayList<>(1);
+                logFailure(() -> afterwards.add(read.get()));
+                unlockShared(stamp);
+                afterwards.forEach(GroupLock::logFailure);
+            }
+        }
+    }
+
+    private @Nullable Bypassing nextBypassing() {
+        Bypassing next = bypassing.poll();
+        if (next != null) {
+            waitingForBypass.decrementAndGet();
+        }
+        return next;
     }
 
     private static void logFailure(Runnable action) {

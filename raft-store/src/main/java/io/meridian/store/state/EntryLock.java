@@ -122,11 +122,11 @@ final class EntryLock implements ReaderGate {
     @Override
     public void admitOtherDatabases(int database) {
         lock.openBypass(database);
-        if (lock.isReaderWaiting()) {
+        if (lock.isBypassWanted()) {
             // A script that does little but write leaves the bypass open too briefly for a sleeping reader.
             long now = nanoTime.getAsLong();
             if (now - bypassedNanos > HOLD_NANOS) {
-                lock.letReadersPass();
+                lock.letBypassersPass();
                 bypassedNanos = nanoTime.getAsLong();
                 waitedNanos += bypassedNanos - now;
             }

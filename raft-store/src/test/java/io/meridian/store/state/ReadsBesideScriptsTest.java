@@ -16,6 +16,7 @@ import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.testing.Batches;
 import io.meridian.store.common.StoreEnvironment;
+import io.meridian.store.lock.GroupLock;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
@@ -144,6 +145,27 @@ final class ReadsBesideScriptsTest {
         mayFinish.complete(true);
         applied.join();
         assertThat(state.visibleIndex(NEIGHBOUR)).isEqualTo(2);
+    }
+
+    @Test
+    void aDeferredQueryRunsOnceTheBypassOpensAndTheScriptsOwnWaits() {
+        GroupLock lock = state.lock();
+        CompletableFuture<Reply> own = new CompletableFuture<>();
+        CompletableFuture<Reply> other = new CompletableFuture<>();
+        long stamp = lock.lockExclusively();
+        assertThat(lock.readSoon(NOISY, () -> trySize(NOISY), Runnable::run, own::complete))
+                .isFalse();
+        assertThat(lock.readSoon(NEIGHBOUR, () -> trySize(NEIGHBOUR), Runnable::run, other::complete))
+                .isFalse();
+
+        lock.openBypass(NOISY);
+        assertThat(other.join()).isEqualTo(Reply.ONE);
+        assertThat(own).isNotDone();
+        assertThat(lock.isBypassWanted()).isFalse();
+
+        lock.closeBypass();
+        lock.unlockExclusive(stamp);
+        assertThat(own.join()).isEqualTo(Reply.ZERO);
     }
 
     /** Another replica at the reported index could still show the key. */

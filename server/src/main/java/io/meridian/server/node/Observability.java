@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
-import io.meridian.control.doctor.TimeCheck;
 import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.SeedCheck;
+import io.meridian.control.doctor.TimeCheck;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.trace.Tracer;
@@ -43,7 +43,9 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
                                 .toList()));
         doctor.check(
                 "time budgets",
-                () -> TimeCheck.findings(serving.router().quotas().timeBudgets(), serving.router().catalog()));
+                () -> TimeCheck.findings(
+                        serving.router().quotas().timeBudgets(),
+                        serving.router().catalog()));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));

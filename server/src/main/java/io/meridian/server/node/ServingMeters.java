@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
-import io.meridian.router.budget.TimeBudgets;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.router.Router;
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.stats.Counters;
 import io.meridian.server.metrics.HistogramView;
