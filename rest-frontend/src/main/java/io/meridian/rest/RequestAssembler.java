@@ -24,6 +24,7 @@ import io.meridian.rest.transport.StrictRequestDecoder;
 import io.meridian.rest.transport.Timeouts;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
+import io.meridian.router.common.RouterErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -56,6 +57,7 @@ final class RequestAssembler {
     private final ResponseWire wire;
     private final BodyBudget budget;
     private final AccessLookup tokens;
+    private final HeldInput held;
     // The request being assembled. If null, incoming content belongs to a rejected request.
     private @Nullable RestRequest head;
     private boolean buffersBody;
@@ -79,6 +81,17 @@ final class RequestAssembler {
         this.wire = wire;
         this.budget = budget;
         this.tokens = new AccessLookup(server.router().credentials());
+        this.held = new HeldInput(wire.isPipelined());
+    }
+
+    /** Whether input is held back, because this node is still looking up a request's database. */
+    boolean isHolding() {
+        return !held.isEmpty();
+    }
+
+    private void retryHeld() {
+        held.take().forEach(connection::receive);
+        connection.resumeReading();
     }
 
     /** Whether further input is ignored, because the last request was rejected. */
@@ -97,6 +110,7 @@ final class RequestAssembler {
     /** Ignores all further input, and discards a partially received request. */
     void ignoreRest() {
         refusing = true;
+        var _ = held.take();
         head = null;
         body = EMPTY;
         announce(0);
@@ -104,6 +118,7 @@ final class RequestAssembler {
 
     /** Releases all budget after the connection or stream has closed. */
     void onClosed() {
+        var _ = held.take();
         body = EMPTY;
         wire.onClosed(chargedBytes);
         adjustBudget(-budgetBytes);
@@ -112,6 +127,12 @@ final class RequestAssembler {
     /** Consumes the next part of a request, or a rejection from the decoder. */
     void accept(Object message) {
         if (refusing) {
+            return;
+        }
+        if (isHolding()) {
+            if (!held.add(message)) {
+                retryHeld();
+            }
             return;
         }
         if (message instanceof StrictRequestDecoder.Refused refused) {
@@ -168,10 +189,16 @@ final class RequestAssembler {
                 kept = RestRequest.of(request, Optional.empty(), origin, null);
             }
         } catch (CommandException unavailable) {
+            if (unavailable.reply().equals(RouterErrors.LOOKUP_PENDING) && held.tryHold(request)) {
+                connection.pauseReading();
+                connection.runAfter(HeldInput.RETRY_MILLIS, this::retryHeld);
+                return;
+            }
             refusal = RestException.of(unavailable.reply());
         } catch (RestException refused) {
             refusal = refused;
         }
+        held.headDecided();
         buffersBody = kept != null;
         bodyBytesMax = server.limits().bodyBytesMax();
         if (kept == null) {

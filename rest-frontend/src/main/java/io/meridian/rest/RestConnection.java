@@ -134,6 +134,10 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, Object message) {
+        receive(message);
+    }
+
+    void receive(Object message) {
         if (!closing) {
             assembler.accept(message);
         }
@@ -156,7 +160,14 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         queue.add(request);
         queuedBytes += request.body().bytes().length();
         startNext();
-        if (!assembler.hasRefused() && isFull() && context != null && wire.isPipelined()) {
+        if (!assembler.hasRefused() && isFull()) {
+            pauseReading();
+        }
+    }
+
+    /** Stops reading an HTTP/1.1 connection. An HTTP/2 stream shares its socket with others. */
+    void pauseReading() {
+        if (context != null && wire.isPipelined()) {
             paused = true;
             budget.read(false);
         }
@@ -290,8 +301,8 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         resumeReading();
     }
 
-    private void resumeReading() {
-        if (paused && !isFull() && context != null) {
+    void resumeReading() {
+        if (paused && !isFull() && !assembler.isHolding() && context != null) {
             paused = false;
             budget.read(true);
         }
@@ -388,6 +399,13 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         ChannelHandlerContext open = context;
         if (open != null) {
             open.executor().execute(() -> orFail(action));
+        }
+    }
+
+    void runAfter(long millis, Runnable action) {
+        ChannelHandlerContext open = context;
+        if (open != null) {
+            var _ = open.executor().schedule(() -> orFail(action), millis, TimeUnit.MILLISECONDS);
         }
     }
 
