@@ -116,9 +116,18 @@ final class RouteUpdater {
                 next.add(known.filter(route -> route.view().equals(own)).orElseGet(() -> newRoute(group, own)));
             }
         }
-        routeTable.all().stream().filter(route -> !next.contains(route)).forEach(route -> detach(route.view()));
+        List<GroupRoute> gone =
+                routeTable.all().stream().filter(route -> !next.contains(route)).toList();
+        gone.forEach(route -> detach(route.view()));
         routeTable.replace(next);
         layouts.adopt(topology);
+        for (GroupRoute route : gone) {
+            // While the group exists, a second buffer for this route would reuse the first one's sequence numbers.
+            if (topology.findGroup(route.id()).filter(route::isOf).isEmpty()) {
+                loopContexts.forEach(loopContext -> loopContext.run(
+                        () -> loopContext.groups().proposalBuffers().remove(route)));
+            }
+        }
     }
 
     /** The local replica, unless it belongs to an earlier group of the same name, which the store is about to drop. */

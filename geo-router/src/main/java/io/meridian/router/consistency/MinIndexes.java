@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 public final class MinIndexes {
     private final Supplier<List<GroupRoute>> routes;
     private final SessionTokens tokens;
-    // This and the next two arrays are indexed by route ordinal.
-    private long[] indexes;
+    // The ordinals of the routes that the session has used, usually one. The node may have had thousands, because
+    // groups
+    // come and go. The next three arrays have the same order.
+    private int[] ordinals = {};
+    private long[] indexes = {};
     // The incarnation of each index. 0 means unknown, and such an index applies to any incarnation.
-    private long[] incarnations;
+    private long[] incarnations = {};
     // The tenure of the local replica on which the session saw the index, or 0. That replica will never show less, even
     // in the middle of applying that entry.
-    private int[] seenOnTenure;
+    private int[] seenOnTenure = {};
     // The cached text of the session token, valid until an index changes.
     private String text = "";
     private boolean isTextStale = true;
@@ -31,9 +34,6 @@ public final class MinIndexes {
     MinIndexes(Supplier<List<GroupRoute>> routes, SessionTokens tokens) {
         this.routes = routes;
         this.tokens = tokens;
-        this.indexes = new long[routes.get().size()];
-        this.incarnations = new long[routes.get().size()];
-        this.seenOnTenure = new int[routes.get().size()];
     }
 
     /**
@@ -45,10 +45,23 @@ public final class MinIndexes {
         return seenOnTenure[slot] == route.tenure() ? 0 : forAnyReplica(route);
     }
 
-    /** A route's array index. The arrays grow when groups are added. */
+    /** A route's array index; -1 if the session has not used it. */
+    private int find(GroupRoute route) {
+        for (int slot = 0; slot < ordinals.length; slot++) {
+            if (ordinals[slot] == route.ordinal()) {
+                return slot;
+            }
+        }
+        return -1;
+    }
+
+    /** A route's array index. The arrays grow at the route's first use. */
     private int slot(GroupRoute route) {
-        int slot = route.ordinal();
-        if (slot >= indexes.length) {
+        int slot = find(route);
+        if (slot < 0) {
+            slot = ordinals.length;
+            ordinals = Arrays.copyOf(ordinals, slot + 1);
+            ordinals[slot] = route.ordinal();
             indexes = Arrays.copyOf(indexes, slot + 1);
             incarnations = Arrays.copyOf(incarnations, slot + 1);
             seenOnTenure = Arrays.copyOf(seenOnTenure, slot + 1);
@@ -162,6 +175,8 @@ public final class MinIndexes {
 
     private void copyFrom(MinIndexes other) {
         isTextStale = true;
+        // Never modified in place.
+        ordinals = other.ordinals;
         if (indexes.length != other.indexes.length) {
             indexes = other.indexes.clone();
             incarnations = other.incarnations.clone();
@@ -197,7 +212,7 @@ public final class MinIndexes {
     private SessionToken token() {
         List<SessionToken.Seen> seen = new ArrayList<>();
         for (GroupRoute route : routes.get()) {
-            if (index(route) > 0) {
+            if (find(route) >= 0 && index(route) > 0) {
                 seen.add(new SessionToken.Seen(route.name(), incarnation(route), index(route)));
             }
         }
@@ -207,8 +222,9 @@ public final class MinIndexes {
     void clear() {
         isTextStale = true;
         proven = null;
-        Arrays.fill(indexes, 0);
-        Arrays.fill(incarnations, 0);
-        Arrays.fill(seenOnTenure, 0);
+        ordinals = new int[0];
+        indexes = new long[0];
+        incarnations = new long[0];
+        seenOnTenure = new int[0];
     }
 }

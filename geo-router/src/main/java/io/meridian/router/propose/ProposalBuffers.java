@@ -51,6 +51,13 @@ public final class ProposalBuffers {
         return buffer;
     }
 
+    /** Drops the buffer of a group that was removed, which would keep the group's replica in memory. */
+    public void remove(GroupRoute route) {
+        if (route.ordinal() < buffers.length) {
+            buffers[route.ordinal()] = null;
+        }
+    }
+
     /** Removes a closed session from those that wait for buffer space. */
     public void forget(Backpressure backpressure) {
         for (ProposalBuffer buffer : buffers) {

@@ -57,6 +57,8 @@ public final class PendingScripts {
 
     public synchronized void finish(int database, Bytes digest) {
         var _ = pending(database).remove(digest);
+        long now = clock.getAsLong();
+        databases.values().removeIf(scripts -> scripts.sent.isEmpty() && now - scripts.periodStart >= PERIOD_NANOS);
         isAny = databases.values().stream().anyMatch(scripts -> !scripts.sent.isEmpty());
     }
 
@@ -74,7 +76,7 @@ public final class PendingScripts {
     }
 
     private Map<Bytes, Long> pending(int database) {
-        Map<Bytes, Long> sent = databases.computeIfAbsent(database, _ -> new DatabaseScripts()).sent;
+        Map<Bytes, Long> sent = databases.getOrDefault(database, new DatabaseScripts()).sent;
         long now = clock.getAsLong();
         sent.values().removeIf(at -> now - at >= PERIOD_NANOS);
         return sent;

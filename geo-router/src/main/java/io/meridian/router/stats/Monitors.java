@@ -14,9 +14,13 @@ import io.meridian.router.common.Connection;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RedactedArgs;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +38,10 @@ public final class Monitors {
     private static final String SCRIPT = "lua";
 
     private final NodeContext context;
-    private final List<Monitor> monitors = new CopyOnWriteArrayList<>();
+    // By database. The lists are immutable, and never empty.
+    private final Map<Integer, List<Monitor>> monitors = new ConcurrentHashMap<>();
+    // The database of each client in MONITOR mode. Guarded by the monitor.
+    private final IdentityHashMap<ClientState, Integer> databases = new IdentityHashMap<>();
     private final List<TrafficSample> samples = new CopyOnWriteArrayList<>();
     // Checked by every command. This is the only cost while there is no monitor.
     private volatile boolean isAny;
@@ -63,14 +70,22 @@ public final class Monitors {
 
     /** Puts a client into MONITOR mode, unless it already is. */
     synchronized void add(ClientState clientState, Loop loop, Connection connection) {
-        if (monitors.stream().noneMatch(monitor -> monitor.clientState() == clientState)) {
-            monitors.add(new Monitor(clientState, loop, connection, new ByteBudget(WAITING_BYTES_MAX)));
+        if (databases.putIfAbsent(clientState, clientState.databaseId()) == null) {
+            List<Monitor> all = new ArrayList<>(of(clientState.databaseId()));
+            all.add(new Monitor(clientState, loop, connection, new ByteBudget(WAITING_BYTES_MAX)));
+            monitors.put(clientState.databaseId(), List.copyOf(all));
             isAny = true;
         }
     }
 
     public synchronized void remove(ClientState clientState) {
-        monitors.removeIf(monitor -> monitor.clientState() == clientState);
+        Integer database = databases.remove(clientState);
+        if (database != null) {
+            List<Monitor> others = of(database).stream()
+                    .filter(monitor -> monitor.clientState() != clientState)
+                    .toList();
+            monitors.compute(database, (_, _) -> others.isEmpty() ? null : others);
+        }
         isAny = !monitors.isEmpty() || !samples.isEmpty();
     }
 
@@ -98,8 +113,11 @@ public final class Monitors {
 
     /** Whether the client's database has a monitor. */
     public boolean isMonitored(ClientState from) {
-        return isAny
-                && monitors.stream().anyMatch(monitor -> monitor.clientState().sharesDatabaseWith(from));
+        return isAny && monitors.containsKey(from.databaseId());
+    }
+
+    private List<Monitor> of(int database) {
+        return monitors.getOrDefault(database, List.of());
     }
 
     /** Shows the commands that a script ran, with {@code lua} in place of the client's address. */
@@ -125,7 +143,7 @@ public final class Monitors {
             return;
         }
         Reply.@Nullable Status line = null;
-        for (Monitor monitor : monitors) {
+        for (Monitor monitor : of(from.databaseId())) {
             if (monitor.clientState().sharesDatabaseWith(from)) {
                 if (line == null) {
                     line = new Reply.Status(line(context.host().epochMicros(), number, address, command, args));

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class DatabaseMeters {
     /** How many configured databases, from the start of the file, always have series. */
-    static final int CONFIGURED_MAX = 1_000;
+    static final int CONFIGURED_MAX = 200;
 
     static final int BUSIEST_MAX = 100;
 
