@@ -5,23 +5,42 @@ import static io.meridian.router.testing.CreatedDatabases.nameOf;
 import static io.meridian.router.testing.CreatedDatabases.readOnlyToken;
 import static io.meridian.router.testing.CreatedDatabases.token;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.Placement;
+import io.meridian.metadata.Quota;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.User;
+import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.route.Layouts;
+import io.meridian.router.route.Peers;
 import io.meridian.router.testing.CreatedDatabases;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.router.testing.ManualCatalogSource;
 import io.meridian.router.testing.ManualTime;
+import io.meridian.router.testing.NoPeers;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
+import io.meridian.router.testing.Topologies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A router whose catalog gains, changes and loses databases while clients are connected. */
@@ -43,8 +62,16 @@ final class LiveCatalogTest {
 
     private final class Client extends SilentConnection {
         final List<Reply> replies = new ArrayList<>();
-        final RouterSession session = router.loopContext(time.loop()).open(Frontend.RESP, this);
+        final RouterSession session;
         boolean isClosed;
+
+        Client() {
+            this(router);
+        }
+
+        Client(Router at) {
+            session = at.loopContext(time.loop()).open(Frontend.RESP, this);
+        }
 
         /** Returns whether the command was accepted. */
         boolean offer(String line) {
@@ -227,6 +254,110 @@ final class LiveCatalogTest {
         assertThat(stays.call("PING")).isEqualTo(Reply.PONG);
         client(nameOf(SHOP) + "/bob pw").call("SET k w");
         assertThat(router.traffic(SHOP).writeCommands()).isEqualTo(writes + 1);
+    }
+
+    @Test
+    void unknownTokenIsRejectedOnlyAfterARefresh() {
+        ManualCatalogSource source = ManualCatalogSource.of(catalog);
+        Client created = new Client();
+        Client rotated = new Client();
+        Client wrong = new Client();
+        assertThat(created.offer("AUTH " + token(BLOG + 1, 0))).isFalse();
+        assertThat(rotated.offer("HELLO 3 AUTH default " + token(SHOP, 1))).isFalse();
+        assertThat(wrong.offer("AUTH " + token(SHOP, 2))).isFalse();
+        assertThat(wrong.offer("AUTH " + token(SHOP, 2))).isFalse();
+        assertThat(source.refreshes()).hasSize(3);
+
+        catalog.put(CreatedDatabases.of(BLOG + 1));
+        catalog.put(CreatedDatabases.rotated(SHOP));
+        source.refreshes().forEach(refresh -> refresh.complete(true));
+
+        assertThat(created.call("AUTH " + token(BLOG + 1, 0))).isEqualTo(Reply.OK);
+        assertThat(rotated.call("HELLO 3 AUTH default " + token(SHOP, 1))).isInstanceOf(Reply.Pairs.class);
+        assertThat(wrong.call("AUTH " + token(SHOP, 2))).isEqualTo(RouterErrors.WRONG_PASS);
+    }
+
+    @Test
+    void unknownDatabaseGetsLoadingWhileTheMetadataGroupIsUnreachable() {
+        ManualCatalogSource source = ManualCatalogSource.of(catalog);
+        source.deleted().add(BLOG + 2);
+        Client client = new Client();
+        assertThat(client.call("AUTH " + token(BLOG + 2, 0))).isEqualTo(RouterErrors.WRONG_PASS);
+        assertThat(client.call("AUTH typo/bob pw")).isEqualTo(RouterErrors.WRONG_PASS);
+
+        for (String login : List.of(token(BLOG + 1, 0), nameOf(BLOG + 1) + "/bob secret")) {
+            assertThat(client.offer("AUTH " + login)).isFalse();
+            source.refreshes().remove().complete(false);
+            assertThat(client.call("AUTH " + login).toString()).contains("LOADING", "metadata group");
+        }
+    }
+
+    /** An active database has asked the leader for its users since the replica fell behind, but an idle one has not. */
+    @Test
+    void staleReplicaSuppliesUsersOnlyIfNoLeaderCan() {
+        Client admin = client(token(SHOP, 0));
+        admin.call("ACL SETUSER bob on +@all ~* >pw");
+        List<Replica.ReadCompletion> asked = new ArrayList<>();
+        Peers peers = new NoPeers() {
+            @Override
+            public void read(String node, ForwardedRead read, Replica.ReadCompletion completion) {
+                asked.add(completion);
+            }
+        };
+        replica.follow("home");
+        replica.staleness(60_000);
+        Router follower = Routers.of(
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                Topologies.of("us here home"),
+                replica,
+                peers,
+                time,
+                new AtomicLong(1_000)::getAndIncrement);
+        follower.catalog().put(CreatedDatabases.of(SHOP));
+        Supplier<Optional<Access>> login =
+                () -> follower.credentials().open(Bytes.of(nameOf(SHOP) + "/bob"), Bytes.of("pw"));
+
+        assertThatThrownBy(login::get).hasMessage(RouterErrors.LOOKUP_PENDING.line());
+        asked.getFirst().failed("unreachable");
+        assertThat(login.get()).isPresent();
+
+        asked.getFirst().done(new Reply.Bulk(AclUsers.NONE.encoded()), replica.readPosition(SHOP, 0, 0));
+        assertThat(login.get()).isEmpty();
+    }
+
+    @Test
+    void longPasswordFindsAConfiguredDatabaseThatIsNotActive() {
+        List<Database> configured = IntStream.range(0, 200)
+                .mapToObj(id -> new Database(
+                        "file-" + id,
+                        id,
+                        new Placement(new RegionId("us")),
+                        Consistency.SESSION,
+                        Consistency.EVENTUAL,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Quota.NONE,
+                        List.of(new User("default", AccessToken.of("token-" + id), false, Optional.empty()))))
+                .toList();
+        Supplier<Router> start = () -> Routers.of(
+                new Router.Settings("here", 600, 50, 1024, 1 << 20, 1 << 24),
+                Topologies.of("us here"),
+                replica,
+                SingleNode.noPeers(),
+                time,
+                new AtomicLong(1_000)::getAndIncrement,
+                new Credentials(new Catalog(configured, Optional.empty()), AllCommands.TABLE));
+        Client admin = new Client(start.get());
+        admin.call("AUTH token-150");
+        assertThat(admin.call("ACL SETUSER bob on +@all ~* >" + STRONG)).isEqualTo(Reply.OK);
+
+        Router restarted = start.get();
+        Client bob = new Client(restarted);
+        assertThat(bob.call("AUTH bob another-" + STRONG)).isEqualTo(RouterErrors.WRONG_PASS);
+        assertThat(restarted.layouts().active())
+                .hasSameSizeAs(restarted.catalog().preloaded());
+        assertThat(bob.call("AUTH bob " + STRONG)).isEqualTo(Reply.OK);
+        assertThat(bob.session.databaseId()).isEqualTo(150);
     }
 
     @Test

@@ -19,8 +19,10 @@ import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.DatabaseToken;
 import io.meridian.metadata.User;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.Environment;
 import io.meridian.router.common.RouterErrors;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -46,9 +49,6 @@ import java.util.stream.Stream;
 public final class Credentials {
     /** The prefix of every token that {@link #restToken} creates. */
     private static final String TOKEN_PREFIX = "mrt_";
-
-    /** The prefix of the tokens that are issued for managed databases. */
-    private static final String ISSUED_PREFIX = "mdb_";
 
     static final Reply.Failure USERS_NOT_LOADED = FailureKind.LOADING.failure("this node has not loaded the users yet");
     private static final Reply.Failure BAD_NAME =
@@ -71,6 +71,7 @@ public final class Credentials {
     private final Optional<SigningKeys> signingKeys;
     private final ActiveUsers users;
     private final PasswordIndex passwords = new PasswordIndex();
+    private final CatalogRefreshes refreshes;
     private final Set<String> configuredNames;
 
     /** Creates the credentials of a node that accepts no signed requests. */
@@ -83,10 +84,16 @@ public final class Credentials {
         this.catalog = catalog;
         this.commands = commands;
         this.users = new ActiveUsers(catalog);
+        this.refreshes = new CatalogRefreshes(catalog);
         this.configuredNames = catalog.configured().stream()
                 .flatMap(database -> database.users().stream())
                 .map(User::name)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Sets the clock that times the refreshes of the catalog. */
+    public void attach(Environment environment) {
+        refreshes.attach(environment);
     }
 
     /** Sets the groups in which to look for the passwords of configured databases that are not active. */
@@ -145,10 +152,28 @@ public final class Credentials {
         int slash = name.indexOf('/');
         if (slash > 0) {
             Bytes user = Bytes.of(name.substring(slash + 1));
-            return catalog.find(name.substring(0, slash))
-                    .map(users::of)
-                    .flatMap(of -> orNotLoaded(of, () -> lookUp(of, user, digest, level)));
+            String database = name.substring(0, slash);
+            boolean isKnown = catalog.find(database).isPresent();
+            return refreshes.lookUp(
+                    digest,
+                    isKnown ? DatabaseToken.idOf(password) : CatalogRefreshes.idInName(database),
+                    () -> catalog.find(database)
+                            .map(users::of)
+                            .flatMap(of -> orNotLoaded(of, () -> lookUp(of, user, digest, level))));
         }
+        return refreshes.lookUp(digest, claimedDatabase(password), () -> findByPassword(name, password, digest, level));
+    }
+
+    /** The managed database of which a token claims to be, if this node's catalog may be too old for it. */
+    private OptionalInt claimedDatabase(Bytes token) {
+        return RestToken.parse(token)
+                .filter(made -> made.isOfCreatedDatabase()
+                        && catalog.find(made.database).isEmpty())
+                .map(made -> OptionalInt.of(made.database))
+                .orElseGet(() -> DatabaseToken.idOf(token));
+    }
+
+    private Optional<Access> findByPassword(String name, Bytes password, String digest, Optional<Consistency> level) {
         Optional<Catalog.Login> issued = password.isEmpty() ? Optional.empty() : catalog.login(new AccessToken(digest));
         // Users paste any token of a managed database into a URL, where the name is "default" or missing.
         Optional<Access> byToken = issued.filter(login ->
@@ -175,7 +200,8 @@ public final class Credentials {
 
     /** Whether a secret is or was the token of one database, and so must not be tried on the others. */
     private static boolean isIssued(Optional<Catalog.Login> login, Bytes secret) {
-        return login.filter(known -> known.database().isCreated()).isPresent() || hasPrefix(secret, ISSUED_PREFIX);
+        return login.filter(known -> known.database().isCreated()).isPresent()
+                || DatabaseToken.idOf(secret).isPresent();
     }
 
     private static boolean hasPrefix(Bytes secret, String prefix) {
@@ -342,6 +368,10 @@ public final class Credentials {
             return Optional.empty();
         }
         String digest = AclUser.digestOf(token);
+        return refreshes.lookUp(digest, claimedDatabase(token), () -> findByToken(token, digest));
+    }
+
+    private Optional<Access> findByToken(Bytes token, String digest) {
         Optional<Catalog.Login> issued = catalog.login(new AccessToken(digest));
         Optional<Access> byToken = issued.flatMap(login ->
                 byPassword(users.of(login.database()), Bytes.of(login.user().name()), digest, Optional.empty()));
@@ -445,7 +475,15 @@ public final class Credentials {
             return Optional.empty();
         }
         String database = keyId.substring(0, slash);
-        String name = keyId.substring(slash + 1);
+        OptionalInt managed = catalog.find(database)
+                .map(known -> known.isManaged() ? OptionalInt.of(known.id()) : OptionalInt.empty())
+                .orElseGet(() -> CatalogRefreshes.idInName(database));
+        return refreshes.lookUp(
+                database, managed, () -> findSigner(keys, database, keyId.substring(slash + 1), hasSigned));
+    }
+
+    private Optional<Access> findSigner(
+            SigningKeys keys, String database, String name, Predicate<SigningKey> hasSigned) {
         Bytes user = Bytes.of(name);
         return catalog.find(database)
                 .map(users::of)

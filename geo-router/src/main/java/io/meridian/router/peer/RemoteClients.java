@@ -103,6 +103,11 @@ public final class RemoteClients {
         return ByteString.copyFrom(out.array(), 0, out.length());
     }
 
+    /** Forgets a database that was removed. Its requests in flight keep their own limits. */
+    public void forget(int database) {
+        byDatabase.remove(database);
+    }
+
     private Limits limitsOf(int database) {
         return byDatabase.computeIfAbsent(database, _ -> new Limits());
     }

@@ -21,7 +21,10 @@ import io.meridian.router.common.Frontend;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.route.FeedFilter;
 import io.meridian.router.route.FeedStream;
+import io.meridian.router.route.Layouts;
 import io.meridian.router.route.Peers;
+import io.meridian.router.route.RemoteReplica;
+import io.meridian.router.testing.CreatedDatabases;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.ManualTime;
 import io.meridian.router.testing.NoPeers;
@@ -242,6 +245,43 @@ final class ReplicaFeedTest {
 
         assertThat(upstream()).isEqualTo("far");
         assertThat(router.credentials().knownUser(Bytes.of("ada"))).isEqualTo("ada");
+    }
+
+    @Test
+    void feedCarriesACreatedDatabaseOnlyWhileItIsActive() {
+        int shop = CreatedDatabases.FIRST_ID;
+        Router near = Objects.requireNonNull(upstreams.get("near"));
+        replica("near").open(shop);
+        for (Router node : List.of(router, near)) {
+            node.catalog().put(CreatedDatabases.of(shop));
+            node.catalog().put(CreatedDatabases.of(shop + 1));
+        }
+        replica("near").lead(true);
+        Client admin = new Client(near);
+        admin.send("AUTH " + CreatedDatabases.token(shop, 0));
+        admin.send("ACL SETUSER ada on >secret");
+        replica("near").follow("far");
+        passSeconds(2);
+        RemoteReplica remote = Routers.route(router).remote().orElseThrow();
+        assertThat(remote.viewOf(shop)).isEmpty();
+
+        Client ada = new Client(router);
+        String login = "AUTH " + CreatedDatabases.nameOf(shop) + "/ada secret";
+        assertThat(ada.send(login)).isFalse();
+        time.pass(2 * LATENCY_MILLIS);
+        assertThat(ada.send(login)).isTrue();
+        assertThat(remote.viewOf(shop + 1)).isEmpty();
+
+        replica("near").lead(true);
+        admin.send("ACL DELUSER ada");
+        replica("near").follow("far");
+        time.pass(2 * LATENCY_MILLIS);
+        assertThat(ada.received).containsExactly(Reply.OK.toString(), "killed");
+
+        router.catalog().remove(shop);
+        ada.session.close();
+        passSeconds(Layouts.IDLE_TICKS_MAX + 3);
+        assertThat(remote.viewOf(shop)).isEmpty();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Reply;
+import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.ItemTimer;
@@ -174,6 +175,16 @@ public final class EngineReplica implements Replica, AutoCloseable {
             state.keyspace(OpenDatabases.SYSTEM_ID, 0, new EntryContext(0, 0, 0))
                     .databaseSteps()
                     .open(database, new DatabaseCopy(Bytes.of("uuid-" + database), 1, 0, List.of(), Bytes.EMPTY));
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public Map<Integer, AclUsers> changedUsers() {
+        lock.writeLock().lock();
+        try {
+            return state.users();
         } finally {
             lock.writeLock().unlock();
         }
