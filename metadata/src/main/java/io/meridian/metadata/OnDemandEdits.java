@@ -38,7 +38,9 @@ public final class OnDemandEdits {
             Predicate<NodeId> mayVote,
             Function<GroupId, Optional<String>> leaderOf)
             throws RefusedException {
-        requireRoom(now, groupsMax);
+        if (!hasRoom(now, groupsMax)) {
+            throw new RefusedException(limitReached(groupsMax));
+        }
         GroupId id = TopologyEdit.freeGroupId(now, spec.home());
         List<NodeId> voters =
                 new TopologyEdit(now).choose(spec.home(), VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
@@ -72,16 +74,19 @@ public final class OnDemandEdits {
         return !now.node(node).region().equals(spec.home());
     }
 
-    /** Refuses if no more groups may be added on demand. */
-    public static void requireRoom(Topology now, int groupsMax) throws RefusedException {
-        if (now.groups().stream()
+    /** The error for a request that needs one more group than may be added. */
+    public static String limitReached(int groupsMax) {
+        return "this needs another Raft group, and the cluster has reached its limit of " + groupsMax
+                + " groups added on demand: choose other regions or a shared group, or ask the operator to raise"
+                + " placement.groups-max";
+    }
+
+    /** Whether another group may be added on demand. */
+    public static boolean hasRoom(Topology now, int groupsMax) {
+        return now.groups().stream()
                         .filter(group -> group.tenancy().getIsOnDemand())
                         .count()
-                >= groupsMax) {
-            throw new RefusedException("this needs another Raft group, and the cluster has reached its limit of "
-                    + groupsMax + " groups added on demand (placement.groups-max): choose the regions of an"
-                    + " existing shared database, or ask the operator to raise the limit");
-        }
+                < groupsMax;
     }
 
     /** Records that all voters of a starting group have bootstrapped. Its learners then join. */

@@ -350,13 +350,12 @@ public final class Topology {
         return Optional.of(record.getMove()).filter(_ -> record.hasMove());
     }
 
-    /** Whether a group holds keys of any of these databases, or is about to receive some. */
-    public boolean hasDatabase(GroupId group, List<Database> databases) {
+    /** Whether a group is the source or the target of the move in progress. */
+    public boolean isInMove(GroupId group) {
         String name = group.toString();
-        return databases.stream().anyMatch(database -> layoutOf(database).has(name))
-                || move().filter(move -> move.getTarget().equals(name)
-                                || move.getSource().equals(name))
-                        .isPresent();
+        return move().filter(move ->
+                        move.getTarget().equals(name) || move.getSource().equals(name))
+                .isPresent();
     }
 
     /** Whether a node will be removed when the change in progress completes. */

@@ -69,7 +69,7 @@ final class ArchitectureTest {
 
             control.common control.operation control.doctor control.catalog
             control.identity control.controller control.migration
-            control.move control.replay control.backup
+            control.move control.placement control.replay control.backup
 
             management
 

@@ -104,6 +104,7 @@ final class Creations {
                 .setRequestId(requestId)
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION - 1)
                 .setState(State.CREATING)
+                .clearRelocation()
                 .clearTokenGeneration()
                 .clearUsers();
         if (draft.getRespConsistency().isEmpty()) {

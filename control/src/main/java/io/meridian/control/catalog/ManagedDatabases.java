@@ -8,7 +8,9 @@ import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.DatabaseRecord.State;
+import io.meridian.proto.PlacementRecord;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -189,6 +191,9 @@ public final class ManagedDatabases {
             }
             if (!after.getPlacement().equals(before.getPlacement())) {
                 RecordRules.checkPlacement(after.getPlacement(), groups.topology());
+                after = after.toBuilder()
+                        .setRelocation(relocationFor(before, after.getPlacement()))
+                        .build();
             }
             RecordRules.checkUpdate(before, after);
             return writeNext(batch, after.toBuilder());
@@ -235,6 +240,15 @@ public final class ManagedDatabases {
         DatabaseRecord record = findActive(uuid).orElseThrow(() -> missing(uuid));
         repairs.learn(record.getId(), copies.inspect(record.getId(), copies.servingGroups(record), down));
         return record.getId();
+    }
+
+    /** A home that the owner has not changed is not asked for again: a failover may have moved the database away. */
+    private Relocation relocationFor(DatabaseRecord before, PlacementRecord wanted) {
+        GroupId main = GroupId.parse(groups.layoutOf(Database.of(before)).main());
+        String home = ConfiguredRecords.placementOf(main, groups.topology()).getHome();
+        boolean isNewHome = !wanted.getHome().equals(before.getPlacement().getHome())
+                && !wanted.getHome().equals(home);
+        return isNewHome || before.getRelocation() == Relocation.NEW_HOME ? Relocation.NEW_HOME : Relocation.KEEP_HOME;
     }
 
     private DatabaseRecord readActive(RecordBatch batch, int id, String uuid) {

@@ -89,6 +89,11 @@ public final class RecordStore implements AutoCloseable {
         return follower.isLoading();
     }
 
+    /** The revision of the last change that the copy has. */
+    public long revision() {
+        return copy.revision();
+    }
+
     History history() {
         return copy.history();
     }

@@ -5,30 +5,21 @@ import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
-import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
-import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * The operations that add and remove groups and balance their voters and replicas; see docs/groups.md.
- *
- * @param contents describes, for an edit, the databases or keys that a group holds
- */
-record GroupOperations(
-        TopologyChanges changes, BiFunction<TopologyEdit, ReplicaReports, Function<Group, Optional<String>>> contents) {
+/** The operations that add and remove groups and balance their voters and replicas; see docs/groups.md. */
+record GroupOperations(TopologyChanges changes, GroupRemovals removals) {
     void addTo(OperationRegistry operations) {
         operations.add("add-group", Operation.Role.ADMIN, this::addGroup);
         operations.add("remove-group", Operation.Role.ADMIN, this::removeGroup);
@@ -54,11 +45,9 @@ record GroupOperations(
 
     private Outcome removeGroup(Operation.Request request) {
         GroupId id = GroupId.parse(request.required("group"));
-        return changes.make(
-                TopologyOperations.changeRequest(request, ChangeKind.REMOVE_GROUP.of(id)), (edit, replicaReports) -> {
-                    edit.removeGroup(id, contents.apply(edit, replicaReports));
-                    replicaReports.requireAllRespondIfGroupsRemoved(edit.now());
-                });
+        return removals.make(
+                TopologyOperations.changeRequest(request, ChangeKind.REMOVE_GROUP.of(id)),
+                (edit, contents) -> edit.removeGroup(id, contents));
     }
 
     private Outcome balance(Operation.Request request) {

@@ -360,6 +360,20 @@ public final class MetadataLoader implements AutoCloseable {
         return reportsIn(requestReports(topology(), others, false).await(timeout), false);
     }
 
+    /** Adopts the newest topology in another node's log; returns whether that node leads the metadata group. Blocks. */
+    boolean learnFromLeader(NodeId node) {
+        if (node.equals(config.node())) {
+            return false;
+        }
+        return MetadataClient.await(exchange(
+                        node,
+                        topology(),
+                        ExchangeRequest.newBuilder().setWantsReports(true).setWantsNewest(true)))
+                .flatMap(answer -> new ReplicaReports(topology(), Map.of(node, answer.getReportsList()))
+                        .leaderOf(topology().metadataGroup()))
+                .isPresent();
+    }
+
     private Broadcast<ExchangeAnswer> requestReports(Topology own, List<NodeId> nodes, boolean withTerms) {
         return Broadcast.send(
                 nodes.stream().map(NodeId::name).toList(),

@@ -54,12 +54,16 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
         respondAsync(answer, () -> {
             loader.learn(request.getTopology());
             ExchangeAnswer.Builder response = ExchangeAnswer.newBuilder();
+            if (request.getWantsReports()) {
+                response.addAllReports(loader.reports(request.getWantsTerms()));
+            }
+            // After the reports: if they show this node as the leader, its log had every committed version by then.
+            if (request.getWantsNewest()) {
+                loader.learnFromLog();
+            }
             Topology own = loader.topology();
             if (own.version() > request.getTopology().getVersion()) {
                 response.setTopology(own.record());
-            }
-            if (request.getWantsReports()) {
-                response.addAllReports(loader.reports(request.getWantsTerms()));
             }
             return response.build();
         });

@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.ChangeCompletion;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
@@ -39,7 +40,7 @@ public final class MoveCoordinator {
     private final MetadataClient calls;
     // Null until the node has a router, and therefore clients.
     private volatile @Nullable Layouts layouts;
-    private volatile List<Database> databases = List.of();
+    private volatile @Nullable Catalog catalog;
     private volatile MoveProgress progress = MoveProgress.getDefaultInstance();
 
     MoveCoordinator(NodeId self, MetadataLoader loader, MetadataClient calls) {
@@ -49,12 +50,12 @@ public final class MoveCoordinator {
     }
 
     /** Routes layout switches from movers to this node's router from now on. */
-    public void attach(Layouts own, List<Database> configured) {
-        databases = configured;
+    public void attach(Layouts own, Catalog databases) {
+        catalog = databases;
         attach(own);
     }
 
-    /** The same, keeping the databases that were given earlier. */
+    /** The same, keeping the catalog that was given earlier. */
     public void attach(Layouts own) {
         layouts = own;
     }
@@ -87,13 +88,16 @@ public final class MoveCoordinator {
         return loader.topology().findGroup(GroupId.parse(group));
     }
 
-    /** A database's initial layout. */
-    public Layout firstLayoutOf(int database) {
-        return databases.stream()
-                .filter(known -> known.id() == database)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("this node's configuration lacks database " + database))
-                .firstLayout();
+    /** A database's initial layout; empty if it was deleted, or this node does not know it. */
+    public Optional<Layout> firstLayoutOf(int database) {
+        return Optional.ofNullable(catalog)
+                .flatMap(known -> known.find(database))
+                .map(Database::firstLayout);
+    }
+
+    /** The newest topology that this node knows. */
+    public Topology topology() {
+        return loader.topology();
     }
 
     /** Whether the entry's group has not been failed over since the entry, as far as this node knows. */

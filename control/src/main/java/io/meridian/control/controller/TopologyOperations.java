@@ -5,7 +5,7 @@ import io.meridian.control.common.ControlConfig;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
-import io.meridian.metadata.Database;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
@@ -17,10 +17,8 @@ import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.proto.Change;
-import io.meridian.router.route.Layouts;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -31,11 +29,13 @@ public final class TopologyOperations {
 
     private final ControlConfig config;
     private final MetadataLoader loader;
-    private final Layouts layouts;
+    private final Catalog catalog;
+    private final GroupRemovals removals;
     private final TopologyChanges changes;
 
-    public TopologyOperations(ControlConfig config, MetadataLoader loader, Layouts layouts) {
-        this.layouts = layouts;
+    public TopologyOperations(ControlConfig config, MetadataLoader loader, Catalog catalog, GroupRemovals removals) {
+        this.catalog = catalog;
+        this.removals = removals;
         this.config = config;
         this.loader = loader;
         this.changes = new TopologyChanges(loader);
@@ -52,7 +52,7 @@ public final class TopologyOperations {
         operations.add("remove-region", Operation.Role.ADMIN, this::removeRegion);
         operations.add("switch-over", Operation.Role.ADMIN, this::switchover);
         operations.add("fail-over", Operation.Role.ADMIN, this::failover);
-        new GroupOperations(changes, this::contents).addTo(operations);
+        new GroupOperations(changes, removals).addTo(operations);
     }
 
     private Outcome show() {
@@ -185,37 +185,11 @@ public final class TopologyOperations {
 
     private Outcome removeRegion(Operation.Request request) {
         RegionId region = new RegionId(request.required("name"));
-        return changes.make(changeRequest(request, ChangeKind.REMOVE_REGION.of(region)), (edit, replicaReports) -> {
+        return removals.make(changeRequest(request, ChangeKind.REMOVE_REGION.of(region)), (edit, contents) -> {
             requireOther(
                     edit.now().nodesOf(region).stream().map(NodeAddress::id).toList(), request);
-            edit.removeRegion(region, contents(edit, replicaReports));
-            replicaReports.requireAllRespondIfGroupsRemoved(edit.now());
+            edit.removeRegion(region, contents);
         });
-    }
-
-    /**
-     * Describes a group's contents for an edit that removes groups: its databases, or keys of a database that this
-     * node's configuration lacks. First records in the edit any moves that only the groups know of, as after a restore.
-     */
-    private Function<Group, Optional<String>> contents(TopologyEdit edit, ReplicaReports replicaReports) {
-        List<Database> databases = config.databases().all();
-        databases.forEach(database -> edit.recordLayout(database, layouts.now(database.id())));
-        Topology now = edit.now();
-        return group -> {
-            String names = databases.stream()
-                    .filter(database -> now.layoutOf(database).has(group.id().toString()))
-                    .map(Database::name)
-                    .collect(Collectors.joining(", "));
-            if (!names.isEmpty()) {
-                return Optional.of("databases (" + names + ")");
-            }
-            if (now.hasDatabase(group.id(), databases)) {
-                return Optional.of("keys that are being moved");
-            }
-            return replicaReports.of(group).anyMatch(replica -> replica.getMemoryBytes() > 0)
-                    ? Optional.of("keys")
-                    : Optional.empty();
-        };
     }
 
     /** The groups that a request selects: all with a given home region, or one by name. */
@@ -241,7 +215,7 @@ public final class TopologyOperations {
         return changes.make(changeRequest(request, kind.of(named.name(), to)), (edit, replicaReports) -> {
             requireKnown(request, replicaReports.topology());
             for (Group group : replicaReports.topology().groups()) {
-                if (named.groups().test(group) && !group.home().equals(to)) {
+                if (named.groups().test(group) && !group.home().equals(to) && !group.isStarting()) {
                     edit.moveHome(group.id(), to, replicaReports::mayVote);
                     int voters = edit.now().group(group.id()).voters().size();
                     if (voters
@@ -286,7 +260,7 @@ public final class TopologyOperations {
         ChangeKind kind = named.isRegion() ? ChangeKind.FAILOVER_REGION : ChangeKind.FAILOVER_GROUP;
         return new Failover(
                         loader,
-                        config.databases().all(),
+                        catalog.databases(),
                         SILENT_TIMEOUTS * config.electionTimeout().toMillis())
                 .make(changeRequest(request, kind.of(named.name(), to)), named.groups(), to);
     }

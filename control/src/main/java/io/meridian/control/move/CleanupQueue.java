@@ -83,6 +83,11 @@ final class CleanupQueue {
         return assignment;
     }
 
+    /** Whether the last scan found no work. */
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     /** Whether a partition had work at the last scan. */
     boolean hasWork(Partition partition) {
         return waiting.contains(partition);

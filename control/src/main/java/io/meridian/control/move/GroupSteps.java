@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.move;
 
+import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -53,6 +54,11 @@ final class GroupSteps {
     /** Proposes a step; the group rejects it if another mover has taken a step since this one's last. */
     void propose(Step step, Layout layout) throws InterruptedException {
         run(MoveCommands.line(step, group, ownership == null ? 0 : ownership.revision(), layout));
+    }
+
+    /** Like {@link #query(Layout)}, with the initial layout from this node's catalog. */
+    KeyOwnership query(MoveCoordinator moves) throws InterruptedException {
+        return query(moves.firstLayoutOf(database).orElseThrow(() -> MoveException.unknownDatabase(database)));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.meridian.control.doctor.Finding;
 import io.meridian.control.doctor.Finding.Severity;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
@@ -20,16 +21,18 @@ import java.util.stream.Stream;
 
 /** Checks the router's layouts against the keys that the local replicas serve. Thread-safe. */
 public record LayoutCheck(
-        List<Database> databases, Store store, Supplier<Topology> topology, Layouts layouts, MoveCoordinator moves) {
+        Catalog catalog, Store store, Supplier<Topology> topology, Layouts layouts, MoveCoordinator moves) {
     /**
      * Describes a database whose clients would be routed to a group that no longer has their keys. After a restore only
      * the replicas know of moves, and the router takes a moment to learn of them.
      */
     public Optional<String> outdatedRoute(Replica replica) {
-        return idleDatabases()
+        return replica.ownerships().keySet().stream()
+                .filter(id -> !moves.isMoving(id))
+                .flatMap(id -> catalog.find(id).stream())
                 .filter(database -> layoutIn(replica, database)
                         .filter(shown ->
-                                shown.generation() > layouts.now(database.id()).generation())
+                                shown.generation() > layouts.now(database).generation())
                         // Otherwise one database would keep the node from ever becoming ready.
                         .filter(shown -> shown.groups().stream().allMatch(this::exists))
                         .isPresent())
@@ -65,15 +68,13 @@ public record LayoutCheck(
 
     /** The databases that are not moving. */
     private Stream<Database> idleDatabases() {
-        return databases.stream().filter(database -> !moves.isMoving(database.id()));
+        return catalog.databases().stream().filter(database -> !moves.isMoving(database.id()));
     }
 
     private Layout newest(Database database) {
         return store.replicas().stream()
                 .flatMap(replica -> layoutIn(replica, database).stream())
-                .reduce(
-                        layouts.now(database.id()),
-                        (one, other) -> other.generation() > one.generation() ? other : one);
+                .reduce(layouts.now(database), (one, other) -> other.generation() > one.generation() ? other : one);
     }
 
     private static Optional<Layout> layoutIn(Replica replica, Database database) {

@@ -65,7 +65,7 @@ record MissedSwitch(Store store, CommandTable commands, InternalProposer propose
     /** Writes the files from the local replica, then removes the group's mark, if any. Throws {@link MoveException}. */
     void save(Partition partition) throws InterruptedException {
         GroupSteps steps = new GroupSteps(proposer, partition.group(), partition.database());
-        KeyOwnership ownership = steps.query(moves.firstLayoutOf(partition.database()));
+        KeyOwnership ownership = steps.query(moves);
         Layout.Fence mark = LateFence.of(ownership).orElse(null);
         if (mark == null) {
             return;

@@ -148,7 +148,7 @@ final class MoveAttempt {
      */
     private void adopt(GroupSteps group) throws InterruptedException {
         if (from.generation() > 0) {
-            KeyOwnership ownership = group.query(moves.firstLayoutOf(move.getDatabase()));
+            KeyOwnership ownership = group.query(moves);
             if (ownership.layout().generation() < from.generation()
                     && from.assignsMoreTo(ownership.group(), ownership.layout())) {
                 throw MoveException.fatal("group " + ownership.group() + " is assigned keys that never arrived there");

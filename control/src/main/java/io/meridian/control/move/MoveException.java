@@ -20,6 +20,11 @@ final class MoveException extends RuntimeException {
         return new MoveException(reason, true);
     }
 
+    /** The database has just been created or deleted, or is missing from this node's configuration. */
+    static MoveException unknownDatabase(int id) {
+        return retryable("this node's catalog lacks database " + id);
+    }
+
     boolean isFatal() {
         return isFatal;
     }

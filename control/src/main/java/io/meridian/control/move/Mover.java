@@ -3,12 +3,14 @@ package io.meridian.control.move;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.move.CleanupQueue.Partition;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.MoveRecord;
@@ -26,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,16 +45,19 @@ public final class Mover implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 500;
 
+    /** How many scans follow a change: the router adopts a layout up to a tick after the groups show it. */
+    private static final int SCANS_PER_CHANGE = 3;
     /** One name for all groups, so that a node runs one move or cleanup at a time. */
     private static final String TASK = "move";
 
     /** The pause after old keys had to be retained: each check queries all nodes and may take seconds. */
     private static final long RETAINED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final List<Database> databases;
+    private final Catalog catalog;
     private final Store store;
     private final Router router;
     private final Layouts layouts;
+    private final KnownLayouts knownLayouts;
     private final InternalProposer proposer;
     private final MoveCoordinator moves;
     private final OldKeys oldKeys;
@@ -60,11 +67,19 @@ public final class Mover implements AutoCloseable {
 
     /** Guarded by the monitor. */
     private final CleanupQueue cleanupQueue = new CleanupQueue();
+    // These two are guarded by the monitor.
+    private @Nullable ScanInput lastScanned;
+    private int scansLeft;
+    private final AtomicLong catalogChanges = new AtomicLong();
     // The last error logged for each partition that still has work.
     private final Map<Partition, Finding> errors = new ConcurrentHashMap<>();
 
-    public Mover(List<Database> databases, Store store, Router router, MoveCoordinator moves) {
-        this.databases = databases;
+    /** What a scan for cleanup work depends on. Comparing is cheap, because unchanged maps are the same objects. */
+    private record ScanInput(long topologyVersion, long catalogChanges, List<CleanupQueue.GroupStatus> groups) {}
+
+    public Mover(Store store, Router router, MoveCoordinator moves) {
+        this.catalog = router.catalog();
+        this.knownLayouts = new KnownLayouts(router);
         this.store = store;
         this.router = router;
         this.layouts = router.layouts();
@@ -72,7 +87,8 @@ public final class Mover implements AutoCloseable {
         this.moves = moves;
         this.oldKeys = new OldKeys(proposer, moves);
         this.missedSwitch = new MissedSwitch(store, router.commands(), proposer, moves);
-        moves.attach(layouts, databases);
+        moves.attach(layouts, catalog);
+        catalog.onChange(_ -> catalogChanges.incrementAndGet());
     }
 
     /** Starts pending work, if any. Call about once a second and on each topology change. Does not block. */
@@ -85,19 +101,29 @@ public final class Mover implements AutoCloseable {
             start(partitionOf(move.get()), tenure -> execute(move.get().getSince(), tenure));
             return;
         }
+        ScanInput input = new ScanInput(moves.topology().version(), catalogChanges.get(), groupStatuses());
+        if (!input.equals(lastScanned) || !cleanupQueue.isEmpty()) {
+            lastScanned = input;
+            scansLeft = SCANS_PER_CHANGE;
+        }
+        if (scansLeft == 0) {
+            return;
+        }
+        scansLeft--;
         Optional<CleanupQueue.Assignment> assignment = cleanupQueue.next(
-                idleDatabases(), groupStatuses(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
+                idleDatabases(), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
         errors.keySet().removeIf(partition -> !cleanupQueue.hasWork(partition));
+        oldKeys.retainOnly(cleanupQueue::hasWork);
         assignment.ifPresent(now -> start(now.partition(), _ -> cleanUp(now.partition(), now.cleanup())));
     }
 
     private List<CleanupQueue.IdleDatabase> idleDatabases() {
         List<CleanupQueue.IdleDatabase> idleDatabases = new ArrayList<>();
-        for (Database database : databases) {
-            Layout effective = layouts.now(database.id());
-            if (!moves.isMoving(database.id())) {
+        for (int id : knownLayouts.movedDatabases(moves.topology())) {
+            Database database = catalog.find(id).orElse(null);
+            if (database != null && !moves.isMoving(id)) {
                 idleDatabases.add(new CleanupQueue.IdleDatabase(
-                        database.id(), database.placement().group().toString(), effective));
+                        id, database.placement().group().toString(), layouts.now(database)));
             }
         }
         return idleDatabases;
@@ -147,7 +173,9 @@ public final class Mover implements AutoCloseable {
     }
 
     private void log(Partition partition, MoveException moveFailure) {
-        log(partition, Finding.ofStuckMove(moveFailure.reason()));
+        if (!catalog.isDeleted(partition.database())) {
+            log(partition, Finding.ofStuckMove(moveFailure.reason()));
+        }
     }
 
     private void log(Partition partition, Finding error) {
@@ -282,10 +310,8 @@ public final class Mover implements AutoCloseable {
     }
 
     private Database database(Partition partition) {
-        return databases.stream()
-                .filter(database -> database.id() == partition.database())
-                .findFirst()
-                .orElseThrow();
+        return catalog.find(partition.database())
+                .orElseThrow(() -> MoveException.unknownDatabase(partition.database()));
     }
 
     private void finish(MoveRecord move, Layout effective, String failure) throws InterruptedException {
@@ -343,8 +369,7 @@ public final class Mover implements AutoCloseable {
                 steps.propose(Step.ADOPT, database.firstLayout());
             }
         }
-        Fallback.plan(database, layouts.now(partition.database()), proposer, moves)
-                .execute(false);
+        Fallback.plan(database, layouts.now(database), proposer, moves).execute(false);
     }
 
     /** Resolves a move that the topology ended while another mover was switching. */

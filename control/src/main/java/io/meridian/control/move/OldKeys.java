@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Deletes moved keys from their old group, but only once every region has the new copy on disk (ADR 0065).
@@ -54,6 +55,11 @@ final class OldKeys {
         return behind;
     }
 
+    /** Forgets the partitions that no longer have old keys, such as those of a deleted database. */
+    void retainOnly(Predicate<Partition> hasWork) {
+        awaited.keySet().removeIf(hasWork.negate());
+    }
+
     /** Starts the deletion regardless of the regions, provided that the leaders of the new groups have the keys. */
     void discard(Partition partition, Layout effective) throws InterruptedException {
         awaited.remove(partition);
@@ -72,7 +78,7 @@ final class OldKeys {
         List<Layout.Fence> entries = new ArrayList<>();
         for (String group : groups) {
             GroupSteps steps = new GroupSteps(proposer, group, partition.database());
-            KeyOwnership ownership = steps.query(moves.firstLayoutOf(partition.database()));
+            KeyOwnership ownership = steps.query(moves);
             if (ownership.layout().generation() > effective.generation()) {
                 throw MoveException.retryable("the keys have moved again");
             }

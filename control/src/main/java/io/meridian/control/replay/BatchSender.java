@@ -70,9 +70,13 @@ final class BatchSender {
         }
     }
 
-    private List<Reply> sendOnce(List<LostWrite> writes) throws InterruptedException, TimeoutException {
+    private List<Reply> sendOnce(List<LostWrite> writes)
+            throws InterruptedException, TimeoutException, ReplayStoppedException {
         int database = writes.getFirst().database();
-        Layout layout = router.layouts().now(database);
+        Layout layout = router.layouts()
+                .now(router.catalog()
+                        .find(database)
+                        .orElseThrow(() -> new ReplayStoppedException("database " + database + " has been deleted")));
         long memoryBytesMax = router.host().memoryBytesMax(database);
         ReplayBatch batch = new ReplayBatch();
         for (LostWrite write : writes) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.move.SurvivingCopies;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostMoves;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +30,11 @@ final class CopyCheck {
     private final Router router;
     private final MoveCoordinator moves;
     private final OutcomeCheck outcomes;
+    private final KnownLayouts layouts;
     private final Map<Part, Layout> checkedAt = new HashMap<>();
-    private final Map<Part, String> lastFailures = new HashMap<>();
+    // The topology version at which all databases of a folder were last found to be checked.
+    private final Map<LostFolder, Long> checkedVersions = new HashMap<>();
+    private final Map<LostFolder, String> lastFailures = new HashMap<>();
 
     private record Part(LostFolder folder, int database) {}
 
@@ -38,34 +44,42 @@ final class CopyCheck {
         this.router = router;
         this.moves = moves;
         this.outcomes = outcomes;
+        this.layouts = new KnownLayouts(router);
     }
 
     /** Checks the selected databases of a folder now. */
     void check(LostFolder folder, IntPredicate selected) throws IOException, InterruptedException {
-        Map<Integer, LostMoves> lost = folder.moves();
-        for (Database database : catalog.databases()) {
-            LostMoves own = lost.get(database.id());
-            if (own != null && selected.test(database.id())) {
-                Layout known = router.layouts().now(database.id());
-                folder.recordCopied(
-                        database.id(),
-                        SurvivingCopies.find(database, known, own, router.newProposer(), moves),
-                        router.commands());
-                checkedAt.put(new Part(folder, database.id()), known);
+        for (Map.Entry<Integer, LostMoves> own : folder.moves().entrySet()) {
+            Optional<Database> database = catalog.find(own.getKey());
+            if (database.isPresent() && selected.test(own.getKey())) {
+                check(folder, database.get(), own.getValue(), layouts.of(database.get(), moves.topology()));
             }
         }
+    }
+
+    private void check(LostFolder folder, Database database, LostMoves lost, Layout known)
+            throws IOException, InterruptedException {
+        // Recording reads the moves of all the folder's databases, of which there may be thousands.
+        if (known.generation() > 0 || !lost.targets().isEmpty() || moves.isMoving(database.id())) {
+            folder.recordCopied(
+                    database.id(),
+                    SurvivingCopies.find(database, known, lost, router.newProposer(), moves),
+                    router.commands());
+        }
+        checkedAt.put(new Part(folder, database.id()), known);
     }
 
     /** Checks new folders, and databases whose layout has changed. The next call retries any failures. */
     void checkChanged() {
         try {
             List<LostFolder> folders = LostFolder.allIn(store);
-            checkedAt.keySet().removeIf(part -> !folders.contains(part.folder()));
-            lastFailures.keySet().removeIf(part -> !folders.contains(part.folder()));
+            boolean isAnyGone = checkedVersions.keySet().retainAll(folders);
+            isAnyGone |= lastFailures.keySet().retainAll(folders);
+            if (isAnyGone) {
+                checkedAt.keySet().removeIf(part -> !folders.contains(part.folder()));
+            }
             for (LostFolder folder : folders) {
-                for (Database database : catalog.databases()) {
-                    checkIfChanged(new Part(folder, database.id()));
-                }
+                checkIfChanged(folder, moves.topology());
             }
         } catch (IOException | RuntimeException unreadable) {
             LOG.debug("the folders of lost writes cannot be listed", unreadable);
@@ -74,20 +88,41 @@ final class CopyCheck {
         }
     }
 
-    private void checkIfChanged(Part part) throws InterruptedException {
+    private void checkIfChanged(LostFolder folder, Topology topology) throws InterruptedException {
+        String failure = "";
         try {
-            Layout known = router.layouts().now(part.database());
             // Outcomes first: this check gives the .resp files their final names.
-            if (!known.equals(checkedAt.get(part)) && outcomes.checkIfNew(part.folder())) {
-                check(part.folder(), id -> id == part.database());
-                checkedAt.put(part, known);
+            if (checkedVersions.getOrDefault(folder, -1L) == topology.version() || !outcomes.checkIfNew(folder)) {
+                return;
+            }
+            for (Map.Entry<Integer, LostMoves> own : folder.moves().entrySet()) {
+                String reason = checkIfChanged(new Part(folder, own.getKey()), own.getValue(), topology);
+                failure = failure.isEmpty() ? reason : failure;
             }
         } catch (IOException | RuntimeException failed) {
-            String reason = String.valueOf(failed.getMessage());
-            if (!reason.equals(lastFailures.put(part, reason))) {
-                LOG.warn(
-                        "the .resp files in {} are not final: {}", part.folder().path(), reason);
+            failure = String.valueOf(failed.getMessage());
+        }
+        if (failure.isEmpty()) {
+            checkedVersions.put(folder, topology.version());
+        } else if (!failure.equals(lastFailures.put(folder, failure))) {
+            LOG.warn("the .resp files in {} are not final: {}", folder.path(), failure);
+        }
+    }
+
+    /** Returns why the database could not be checked; empty if it was, or need not be. */
+    private String checkIfChanged(Part part, LostMoves lost, Topology topology) throws InterruptedException {
+        Database database = catalog.find(part.database()).orElse(null);
+        if (database == null) {
+            return "";
+        }
+        try {
+            Layout known = layouts.of(database, topology);
+            if (!known.equals(checkedAt.get(part))) {
+                check(part.folder(), database, lost, known);
             }
+            return "";
+        } catch (IOException failed) {
+            return String.valueOf(failed.getMessage());
         }
     }
 }

@@ -20,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -33,6 +36,8 @@ import org.slf4j.LoggerFactory;
 /** The {@code replay-lost} operation: applies each lost write that this node has kept, exactly once. */
 public final class ReplayOperation implements Operation, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayOperation.class);
+
+    private static final int DATABASE_LINES_MAX = 50;
 
     private final Path store;
     private final Catalog catalog;
@@ -86,9 +91,14 @@ public final class ReplayOperation implements Operation, AutoCloseable {
     }
 
     private Outcome run(
-            Request request, Optional<String> only, FolderReplay.Selection selection, Consumer<Outcome> progress) {
+            Request request, Optional<String> only, FolderReplay.Selection requested, Consumer<Outcome> progress) {
         List<FolderReplay> folders = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
+        // The node that kept the writes has been away, and may not know which databases still exist.
+        var _ = catalog.refresh().join();
+        Set<Integer> gone = new TreeSet<>();
+        FolderReplay.Selection selection = new FolderReplay.Selection(
+                existing(requested.databases(), gone), requested.withWatched(), requested.isAfterPipe());
         try {
             for (LostFolder folder : LostFolder.allIn(store)) {
                 if (only.map(folder.name()::equals).orElse(true)) {
@@ -110,11 +120,19 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         }
         Optional<Integer> unknown = folders.stream()
                 .flatMap(folder -> folder.tallies().keySet().stream())
-                .filter(id -> nameOf(id).isEmpty())
+                .filter(id -> id <= Database.CONFIGURED_ID_MAX && nameOf(id).isEmpty())
                 .findFirst();
         if (unknown.isPresent()) {
             return Outcome.refused("nothing was replayed: there are writes for the database with id " + unknown.get()
                     + ", which this node's configuration lacks. Add it, or select another one with " + "--database");
+        }
+        long deleted = gone.stream().filter(catalog::isDeleted).count();
+        if (deleted > 0) {
+            warnings.add("the writes of " + deleted + " databases are skipped: they have been deleted");
+        }
+        if (gone.size() > deleted) {
+            warnings.add("the writes of " + (gone.size() - deleted) + " databases are skipped: this node's catalog"
+                    + " lacks them, as when the failover lost their creation too. Their .resp files have the writes");
         }
         long due = sum(folders, tally -> tally.due);
         if (request.isDryRun()) {
@@ -139,6 +157,19 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         return report(Outcome.State.DONE, "replayed " + due + " writes", folders, warnings, false);
     }
 
+    /** Excludes the created databases that the catalog lacks, and collects their ids. A replay never revives one. */
+    private IntPredicate existing(IntPredicate selected, Set<Integer> gone) {
+        return id -> {
+            if (!selected.test(id)) {
+                return false;
+            }
+            if (catalog.find(id).isEmpty() && (id > Database.CONFIGURED_ID_MAX || catalog.isDeleted(id))) {
+                gone.add(id);
+            }
+            return !gone.contains(id);
+        };
+    }
+
     private static long sum(List<FolderReplay> folders, ToLongFunction<ReplayCounts> count) {
         return folders.stream()
                 .flatMap(folder -> folder.tallies().values().stream())
@@ -147,10 +178,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
     }
 
     private Optional<String> nameOf(int database) {
-        return catalog.databases().stream()
-                .filter(known -> known.id() == database)
-                .map(Database::name)
-                .findFirst();
+        return catalog.find(database).map(Database::name);
     }
 
     private Outcome report(
@@ -159,7 +187,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         List<String> lines = new ArrayList<>();
         for (FolderReplay folder : folders) {
             folder.tallies().forEach((id, tally) -> {
-                String database = nameOf(id).orElseThrow();
+                String database = nameOf(id).orElse("(deleted: " + id + ")");
                 table.add(
                         folder.folder().name(),
                         database,
@@ -174,6 +202,11 @@ public final class ReplayOperation implements Operation, AutoCloseable {
                     lines.add(database + ": the first error was at " + tally.firstError);
                 }
             });
+        }
+        if (lines.size() > DATABASE_LINES_MAX) {
+            int omitted = lines.size() - DATABASE_LINES_MAX;
+            lines.subList(DATABASE_LINES_MAX, lines.size()).clear();
+            lines.add("and " + omitted + " more such lines: select a database with --database");
         }
         long watched = sum(folders, tally -> tally.skipped);
         if (watched > 0) {

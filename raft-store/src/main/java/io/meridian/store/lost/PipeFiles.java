@@ -16,10 +16,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the lost writes that are safe for {@code redis-cli --pipe}, in one file per database. Not thread-safe.
@@ -30,6 +34,9 @@ import java.util.TreeMap;
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";
+    /** A group may have thousands of databases. */
+    private static final int OPEN_FILES_MAX = 128;
+
     private static final String PARTIAL = ".tmp";
 
     /** Appended to the name of a file that may have writes which a move has copied, or refused scripts. */
@@ -38,6 +45,8 @@ final class PipeFiles implements Closeable {
     private final Path folder;
     private final CommandTable commands;
     private final Map<String, CommandFile> files = new TreeMap<>();
+    // Least recently used first.
+    private final SequencedSet<CommandFile> open = new LinkedHashSet<>();
 
     PipeFiles(Path folder, CommandTable commands) {
         this.folder = folder;
@@ -85,10 +94,10 @@ final class PipeFiles implements Closeable {
     }
 
     private CommandFile file(String name) throws IOException {
-        CommandFile file = files.get(name);
-        if (file == null) {
-            file = new CommandFile(folder.resolve(name + SUFFIX + PARTIAL));
-            files.put(name, file);
+        CommandFile file = files.computeIfAbsent(name, _ -> new CommandFile(folder.resolve(name + SUFFIX + PARTIAL)));
+        open.addLast(file);
+        if (open.size() > OPEN_FILES_MAX) {
+            open.removeFirst().close();
         }
         return file;
     }
@@ -99,12 +108,11 @@ final class PipeFiles implements Closeable {
      * @param unchecked the databases whose files get the suffix {@link #UNCHECKED}
      */
     void finish(Set<Integer> unchecked) throws IOException {
-        List<String> withheld = unchecked.stream()
+        Set<String> withheld = unchecked.stream()
                 .flatMap(database -> fileNamesOf(database).stream())
-                .toList();
+                .collect(Collectors.toSet());
         for (Map.Entry<String, CommandFile> file : files.entrySet()) {
-            file.getValue().out.flush();
-            file.getValue().file.getFD().sync();
+            file.getValue().sync();
             String name = file.getKey() + SUFFIX;
             Files.move(
                     folder.resolve(name + PARTIAL),
@@ -116,19 +124,43 @@ final class PipeFiles implements Closeable {
     @Override
     public void close() throws IOException {
         for (CommandFile file : files.values()) {
-            file.file.close();
+            file.close();
         }
     }
 
     /** Commands in RESP, as one connection would send them. */
     private static final class CommandFile {
-        final FileOutputStream file;
-        final OutputStream out;
+        private final Path path;
+        private @Nullable OutputStream stream;
+        private boolean exists;
         private int selected;
 
-        CommandFile(Path path) throws IOException {
-            this.file = new FileOutputStream(path.toFile());
-            this.out = new BufferedOutputStream(file);
+        CommandFile(Path path) {
+            this.path = path;
+        }
+
+        private OutputStream out() throws IOException {
+            if (stream == null) {
+                stream = new BufferedOutputStream(new FileOutputStream(path.toFile(), exists));
+                exists = true;
+            }
+            return stream;
+        }
+
+        /** Closes the file until the next write. */
+        void close() throws IOException {
+            OutputStream closing = stream;
+            stream = null;
+            if (closing != null) {
+                closing.close();
+            }
+        }
+
+        void sync() throws IOException {
+            close();
+            try (FileOutputStream file = new FileOutputStream(path.toFile(), exists)) {
+                file.getFD().sync();
+            }
         }
 
         void select(int number) throws IOException {
@@ -142,13 +174,13 @@ final class PipeFiles implements Closeable {
             text("*" + line.count() + "\r\n");
             for (int word = 0; word < line.count(); word++) {
                 text("$" + line.lengthAt(word) + "\r\n");
-                out.write(line.array(), line.startAt(word), line.lengthAt(word));
+                out().write(line.array(), line.startAt(word), line.lengthAt(word));
                 text("\r\n");
             }
         }
 
         private void text(String text) throws IOException {
-            out.write(text.getBytes(StandardCharsets.US_ASCII));
+            out().write(text.getBytes(StandardCharsets.US_ASCII));
         }
     }
 }

@@ -48,6 +48,8 @@ public final class Members {
     private final Replacements replacements;
     private volatile Optional<String> preferredLeader = Optional.empty();
     private volatile boolean hasDiverged;
+    // Whether this replica starts the first election of a group that a new database is waiting for.
+    private volatile boolean campaignsFirst;
 
     public Members(
             StoreContext context,
@@ -88,6 +90,9 @@ public final class Members {
      */
     public void setDesired(Membership members, Optional<String> preferred) {
         preferredLeader = preferred.filter(node -> !node.equals(self));
+        campaignsFirst = members.lineage().getInitialLevel() > 0
+                && !members.lineage().getHasBegun()
+                && preferred.orElse(members.voters().getFirst()).equals(self);
         boolean wasToVote = configuration.shouldVote();
         configuration.setDesired(members);
         if (configuration.shouldVote() != wasToVote) {
@@ -211,6 +216,9 @@ public final class Members {
     public void tick() {
         if (raft.isStarted() && raft.refreshConfiguration()) {
             changes.tick();
+        }
+        if (campaignsFirst) {
+            raft.campaignIfNew();
         }
         replacements.tick();
         if (replica.isLeader()) {

@@ -125,6 +125,17 @@ class NonBlockingNode extends NodeImpl {
         }
     }
 
+    /** Requests pre-votes without waiting for the election timeout, unless a leader is known. */
+    void campaignNow() {
+        long heardMillis = (long) LEADER_HEARD_MILLIS.getVolatile(this);
+        long silentMillis = Utils.monotonicMs() - 2L * getOptions().getElectionTimeoutMs();
+        PeerId leader = getLeaderId();
+        if ((leader == null || leader.isEmpty())
+                && LEADER_HEARD_MILLIS.compareAndSet(this, heardMillis, silentMillis)) {
+            CoarseTimer.workers().execute(() -> campaignIfSilentSince(silentMillis));
+        }
+    }
+
     /** May block on the disk. */
     private void campaignIfSilentSince(long heardMillis) {
         try {

@@ -251,6 +251,17 @@ public final class RaftMember implements Supplier<Node> {
         }
     }
 
+    /** Starts a new group's first election early; does nothing once the log has entries. */
+    public void campaignIfNew() {
+        try {
+            if (isStarted && !mayHaveEntries()) {
+                node.campaignNow();
+            }
+        } catch (IllegalStateException waits) {
+            LOG.debug("group {}: the election is left to a later tick: {}", group, waits.getMessage());
+        }
+    }
+
     /** See {@link TransportNodeOptions#block}. */
     public void shun(@Nullable PeerId replica) {
         options.block(replica);

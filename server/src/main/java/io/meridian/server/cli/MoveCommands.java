@@ -2,6 +2,7 @@
 package io.meridian.server.cli;
 
 import io.meridian.server.cli.AdminClient.Parameter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +57,25 @@ final class MoveCommands {
                 description = "Instead, shows how many keys the node's replicas hold, and which they serve.")
         private boolean ofReplicas;
 
+        @Option(names = "--all", description = "Lists all databases, not only the first 100 created ones.")
+        private boolean listsAll;
+
+        @Parameters(arity = "0..1", paramLabel = "DATABASE", description = "Lists only this database.")
+        private String name = "";
+
         @Override
         List<Parameter> parameters() {
-            return ofReplicas ? List.of(new Parameter("replicas", "")) : List.of();
+            List<Parameter> parameters = new ArrayList<>();
+            if (ofReplicas) {
+                parameters.add(new Parameter("replicas", ""));
+            }
+            if (listsAll) {
+                parameters.add(new Parameter("all", ""));
+            }
+            if (!name.isEmpty()) {
+                parameters.add(new Parameter("name", name));
+            }
+            return parameters;
         }
     }
 

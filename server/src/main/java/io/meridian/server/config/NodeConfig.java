@@ -43,6 +43,7 @@ public record NodeConfig(
         Optional<TlsSettings> tls,
         AccessSettings access,
         CatalogSettings catalog,
+        PlacementSettings placement,
         Optional<BackupSettings> backup,
         AdminSettings admin,
         LoggingSettings logging) {

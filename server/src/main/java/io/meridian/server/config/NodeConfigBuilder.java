@@ -417,6 +417,7 @@ final class NodeConfigBuilder {
                 tls(),
                 AccessSettings.of(values),
                 CatalogSettings.of(values, folder, this::report),
+                PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));

@@ -419,6 +419,7 @@ final class Settings {
                             JOIN_AFTER_LOST_DISK),
                     DatabaseSettings.ALL,
                     CatalogSettings.ALL,
+                    PlacementSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(
                             ANONYMOUS_DATABASE,

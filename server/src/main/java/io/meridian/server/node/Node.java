@@ -324,14 +324,12 @@ public final class Node implements AutoCloseable {
             }
         });
         new TopologyOperations(
-                        config.control(), serving.metadata(), serving.router().layouts())
-                .addTo(operations);
-        new MoveOperations(
                         config.control(),
                         serving.metadata(),
-                        serving.store(),
-                        serving.router().layouts())
+                        serving.router().catalog(),
+                        serving.placement().removals())
                 .addTo(operations);
+        new MoveOperations(serving.metadata(), serving.store(), serving.router()).addTo(operations);
         new RecoveryOperations(
                         serving.router().catalog(),
                         serving.router(),
@@ -370,6 +368,7 @@ public final class Node implements AutoCloseable {
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
         serving.catalog().start(operations, doctor, health);
+        doctor.check("placements", serving.placement().controller()::findings);
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
         started("doctor", doctor.attach(serving.store(), serving::topology, operations));
         operations.complete();

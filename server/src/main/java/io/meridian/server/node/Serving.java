@@ -101,6 +101,7 @@ public final class Serving implements AutoCloseable {
     private final Health health = new Health();
     private final Router router;
     private final CatalogParts catalog;
+    private final PlacementParts placement;
     private final Mover mover;
     private final RespServer resp;
     private final RestServer rest;
@@ -217,8 +218,9 @@ public final class Serving implements AutoCloseable {
             forwarded.nodeRequests(router.nodeRequests());
             opened((AutoCloseable) router::closeFeeds);
             this.catalog = opened(new CatalogParts(config, store, router));
+            this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
-            this.mover = opened(new Mover(config.databases().all(), store, router, metadata.moves()));
+            this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
             // A separate thread, because the disk may hang and the other timer has deadlines to keep.
             certificates.ifPresent(own -> every(
@@ -240,6 +242,7 @@ public final class Serving implements AutoCloseable {
     private void tick() {
         router.tick();
         catalog.tick();
+        placement.controller().tick();
         mover.tick();
     }
 
@@ -349,6 +352,10 @@ public final class Serving implements AutoCloseable {
         return metadata;
     }
 
+    public PlacementParts placement() {
+        return placement;
+    }
+
     public CatalogParts catalog() {
         return catalog;
     }
@@ -358,7 +365,7 @@ public final class Serving implements AutoCloseable {
     }
 
     LayoutCheck layoutCheck() {
-        return new LayoutCheck(config.databases().all(), store, this::topology, router.layouts(), metadata.moves());
+        return new LayoutCheck(router.catalog(), store, this::topology, router.layouts(), metadata.moves());
     }
 
     NodeReplicas replicas() {

@@ -9,6 +9,7 @@ import io.meridian.server.testing.LocalCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** A client that continuously appends to a list and reads its length back. Any error or wrong reply fails the test. */
 final class Appender implements AutoCloseable {
@@ -17,9 +18,13 @@ final class Appender implements AutoCloseable {
     private final CompletableFuture<?> running;
 
     Appender(LocalCluster cluster, String node, String key) {
+        this(() -> cluster.client(node), key);
+    }
+
+    Appender(Supplier<Client> connection, String key) {
         running = CompletableFuture.runAsync(
                 () -> {
-                    try (Client client = cluster.client(node)) {
+                    try (Client client = connection.get()) {
                         while (!isStopped.get()) {
                             String length = String.valueOf(written.get() + 1);
                             assertThat(client.run("RPUSH " + key + " " + written))

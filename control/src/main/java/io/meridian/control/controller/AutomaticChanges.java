@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.controller;
+
+import io.meridian.control.operation.Outcome;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.GroupSpec;
+import io.meridian.metadata.Topology;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.Change;
+import io.meridian.proto.MoveRecord;
+import io.meridian.router.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Starts the topology changes that carry out a managed database's placement, with the same checks as an operator's.
+ * Thread-safe; its methods block for a few seconds at most.
+ */
+public final class AutomaticChanges {
+    private final MetadataLoader loader;
+    private final Router router;
+    private final KnownLayouts layouts;
+
+    public AutomaticChanges(MetadataLoader loader, Router router) {
+        this.loader = loader;
+        this.router = router;
+        this.layouts = new KnownLayouts(router);
+    }
+
+    /**
+     * Starts moving a database's keys, except its placed prefixes.
+     *
+     * @param source where the caller found it; the move is refused if the database or that group has moved since
+     */
+    public void move(Database database, String uuid, Group source, GroupId target) throws RefusedException {
+        ChangeKey key = ChangeKind.MOVE_DATABASE.of(database.name(), target);
+        start(key, (edit, reports) -> {
+            Topology now = reports.topology();
+            Layout from = layouts.of(database, now);
+            requireUnchanged(source, from, reports);
+            Group group = now.findGroup(target)
+                    .filter(found -> found.admits(uuid) && !found.isStarting())
+                    .orElseThrow(() -> new RefusedException("group " + target + " is being removed"));
+            if (now.move().isPresent() || reports.leaderOf(group).isEmpty()) {
+                throw new RefusedException("another move is in progress, or group " + target + " has no leader");
+            }
+            edit.move(MoveOperations.recordOf(
+                            database, from, from.moved(Bytes.EMPTY, target.toString()), Bytes.EMPTY, key)
+                    .setPauseMillis(MoveOperations.PAUSE_MILLIS_DEFAULT)
+                    .setIsAutomatic(true)
+                    .build());
+        });
+    }
+
+    /** Starts changing the home and the regions of a database's dedicated group. No key is moved. */
+    public void place(Database database, Group group, GroupSpec spec) throws RefusedException {
+        start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), (edit, reports) -> {
+            requireUnchanged(group, layouts.of(database, reports.topology()), reports);
+            if (!group.home().equals(spec.home())) {
+                edit.moveHome(group.id(), spec.home(), reports::mayVote);
+            }
+            edit.setRegions(group.id(), spec.regions());
+        });
+    }
+
+    private static void requireUnchanged(Group expected, Layout layout, ReplicaReports reports)
+            throws RefusedException {
+        boolean isUnchanged = layout.main().equals(expected.id().toString())
+                && reports.topology()
+                        .findGroup(expected.id())
+                        .filter(expected::equals)
+                        .isPresent();
+        if (!isUnchanged || reports.leaderOf(expected).isEmpty()) {
+            throw new RefusedException("group " + expected.id() + " has just changed, or has no leader");
+        }
+    }
+
+    private void start(ChangeKey key, TopologyChanges.Edit edit) throws RefusedException {
+        String run = TopologyChanges.AUTOMATIC_RUN + loader.topology().version();
+        TopologyChanges.ChangeRequest request = new TopologyChanges.ChangeRequest(key, run, false, false);
+        Outcome outcome = new TopologyChanges(loader).make(request, edit);
+        if (!request.isLastOf(loader.topology())) {
+            throw new RefusedException(
+                    outcome.state() == Outcome.State.REFUSED ? outcome.message() : "another change came first");
+        }
+    }
+
+    /** Whether the change in progress is one that {@link #place} started for this database. Does not block. */
+    public static boolean isPlacing(String database, Topology topology) {
+        Change change = topology.record().getChange();
+        List<String> arguments = change.getKey().getArgumentsList();
+        return change.getIsUnderWay()
+                && change.getKey().getKind().equals(ChangeKind.PLACE_GROUP.name())
+                && arguments.getFirst().equals(database);
+    }
+
+    /** Why the last change, which has ended, left a database where it was; empty if it did not say so. */
+    public static Optional<String> failureOfLast(Topology topology) {
+        Change change = topology.record().getChange();
+        return change.getKey().getKind().equals(ChangeKind.CANCEL_MOVE.name())
+                ? Optional.of("an operator cancelled the move")
+                : Optional.of(change.getFailure()).filter(failure -> !failure.isEmpty());
+    }
+
+    /** Stores a database's layout in the topology if only its groups know of its last move. */
+    public void recordLayout(Database database) {
+        Topology now = loader.topology();
+        Layout known = layouts.of(database, now);
+        if (!known.equals(now.layoutOf(database))) {
+            var _ = loader.moves().replaceLayout(database, now.layoutOf(database), known);
+        }
+    }
+
+    /** Whether {@link #endHopelessMove} may have anything to do. Does not block. */
+    public boolean mayHaveHopelessMove() {
+        Topology now = loader.topology();
+        return now.move()
+                .filter(move -> router.catalog().isDeleted(move.getDatabase())
+                        || ((move.getIsCancelled() || move.getIsAutomatic())
+                                && groupsOf(move, now).anyMatch(this::seemsStranded)))
+                .isPresent();
+    }
+
+    private boolean seemsStranded(Group group) {
+        return group.isRestricted() && group.nodes().stream().noneMatch(loader::isReachable);
+    }
+
+    private static Stream<Group> groupsOf(MoveRecord move, Topology topology) {
+        return Stream.of(move.getSource(), move.getTarget())
+                .flatMap(group -> topology.findGroup(GroupId.parse(group)).stream());
+    }
+
+    /**
+     * Ends a move that its mover cannot: its database was deleted, or all regions of one of its groups are down, so
+     * that not even a failover helps. It would block all other changes. The groups settle a switch that was under way
+     * once both have a leader again.
+     */
+    public void endHopelessMove() {
+        ReplicaReports reports = loader.collectReports(false);
+        MoveRecord move = reports.topology().move().orElse(null);
+        if (move == null) {
+            return;
+        }
+        Layout from = Topology.layoutOf(move.getFrom());
+        if (router.catalog().isDeleted(move.getDatabase())) {
+            loader.moves().finish(move, from, "the database was deleted");
+        } else if ((move.getIsCancelled() || move.getIsAutomatic())
+                && groupsOf(move, reports.topology()).anyMatch(reports::isStranded)) {
+            loader.moves().finish(move, from, move.getIsCancelled() ? "" : "one of its groups does not respond");
+        }
+    }
+}

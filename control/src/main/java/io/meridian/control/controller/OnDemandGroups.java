@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.controller;
+
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.GroupSpec;
+import io.meridian.metadata.NodeAddress;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.OnDemandEdits;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Topology;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.metadata.UnknownName;
+import io.meridian.metadata.VoteBalancer;
+import io.meridian.router.Router;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToIntFunction;
+
+/**
+ * Finds or adds the group for a managed database, on any node (ADR 0080). Thread-safe; its methods may block.
+ *
+ * <p>Of two proposals for the same topology version only the first takes effect. The loser then finds the winner's
+ * group, so concurrent requests add no duplicates. Only the group's home region and the metadata group must be up.
+ */
+public final class OnDemandGroups {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /** How long a node may take to qualify as a voter, as long as a majority of its region has responded. */
+    private static final Duration QUICK_RESPONSE = Duration.ofMillis(700);
+
+    private static final Duration SLOW_RESPONSE = Duration.ofSeconds(3);
+    private static final long POLL_MILLIS = 30;
+
+    private final MetadataLoader loader;
+    private final Router router;
+    private final int groupsMax;
+    // One request per home region takes a step at a time; the others would only propose the same version.
+    private final Map<RegionId, ReentrantLock> steps = new ConcurrentHashMap<>();
+
+    /** @param groupsMax the highest number of groups that may have been added on demand */
+    public OnDemandGroups(MetadataLoader loader, Router router, int groupsMax) {
+        this.loader = loader;
+        this.router = router;
+        this.groupsMax = groupsMax;
+    }
+
+    /**
+     * Returns the least loaded group of a kind, after adding one if there is none. It asks no other node if one exists.
+     *
+     * @throws RefusedException if no such group can be added
+     * @throws TimeoutException if too few nodes are up to add it now
+     */
+    public GroupId obtain(GroupSpec spec, ToIntFunction<GroupId> load)
+            throws RefusedException, TimeoutException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            Topology now = loader.topology();
+            for (RegionId region : spec.regions()) {
+                if (now.nodesOf(region).isEmpty()) {
+                    throw new RefusedException(UnknownName.region(region, now));
+                }
+            }
+            Optional<Group> found = now.groups().stream()
+                    .filter(group -> !group.isStarting() && spec.matches(group, now))
+                    .min(Comparator.<Group, Boolean>comparing(group -> !isUsable(group))
+                            .thenComparingInt(group -> load.applyAsInt(group.id())));
+            // This node may take a moment to open its route to a group that is new.
+            if (found.isPresent() && (isUsable(found.get()) || !isStartingUp(found.get()))) {
+                return found.get().id();
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                throw new TimeoutException("a new Raft group in region " + spec.home() + " did not start within "
+                        + TIMEOUT.toSeconds() + " s");
+            }
+            if (found.isEmpty()) {
+                stepInTurn(spec, deadline);
+            }
+            Thread.sleep(POLL_MILLIS); // no event signals that a group has bootstrapped on other nodes
+        }
+    }
+
+    private boolean isUsable(Group group) {
+        return router.views().stream()
+                .anyMatch(view -> view.group().equals(group.id().toString())
+                        && view.leader().isPresent()
+                        && view.featureLevel() >= FeatureLevels.LEVEL_3);
+    }
+
+    /** Whether a group that is not usable here is worth waiting for. */
+    private boolean isStartingUp(Group group) {
+        return group.tenancy().getIsOnDemand() && group.voters().stream().anyMatch(loader::isReachable);
+    }
+
+    /** Whether a group of this kind exists, or may be added. Does not block. */
+    public boolean hasRoomFor(GroupSpec spec, Topology now) {
+        return now.groups().stream().anyMatch(group -> spec.matches(group, now))
+                || OnDemandEdits.hasRoom(now, groupsMax);
+    }
+
+    /** The error for a request that {@link #hasRoomFor} refuses. */
+    public String limitReached() {
+        return OnDemandEdits.limitReached(groupsMax);
+    }
+
+    /**
+     * Returns a topology that has every version that the metadata group committed before a revision of its records. It
+     * asks no other node if the local replica has applied that revision.
+     */
+    public Topology topologyAfter(long revision) throws TimeoutException, InterruptedException {
+        Command.Query hasRevision = keys -> keys.records().revision() >= revision ? Reply.OK : Reply.NIL;
+        long deadline = System.nanoTime() + SLOW_RESPONSE.toNanos();
+        do {
+            boolean isLocal = loader.metadataReplica()
+                    .filter(own -> own.epoch() == own.membership().epoch().getNumber())
+                    .filter(own -> Reply.OK.equals(own.read(OpenDatabases.SYSTEM_ID, 0, hasRevision.answering())))
+                    .isPresent();
+            if (isLocal) {
+                loader.learnFromLog();
+                return loader.topology();
+            }
+            Optional<String> leader =
+                    router.leaderOf(loader.topology().metadataGroup().id().toString());
+            if (leader.isPresent() && loader.learnFromLeader(new NodeId(leader.get()))) {
+                return loader.topology();
+            }
+            Thread.sleep(POLL_MILLIS); // no event signals the end of an election
+        } while (System.nanoTime() - deadline < 0);
+        throw new TimeoutException("the metadata group has no leader");
+    }
+
+    private void stepInTurn(GroupSpec spec, long deadline)
+            throws RefusedException, TimeoutException, InterruptedException {
+        ReentrantLock lock = steps.computeIfAbsent(spec.home(), _ -> new ReentrantLock(true));
+        if (lock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            try {
+                step(spec);
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** Advances a starting group of this kind, or adds one. Does nothing if the topology changes meanwhile. */
+    private void step(GroupSpec spec) throws RefusedException, TimeoutException, InterruptedException {
+        Topology now = loader.topology();
+        for (Group group : now.groups()) {
+            // A group that lost a voter before it had bootstrapped may never start; another one takes its place.
+            if (spec.matches(group, now) && (!group.isStarting() || advance(group))) {
+                return;
+            }
+        }
+        if (!GroupRemovals.supportsManagedDatabases(now, router)) {
+            throw new RefusedException("groups with read regions need feature level 3: see 'admin upgrade'");
+        }
+        List<NodeId> candidates =
+                now.nodesOf(spec.home()).stream().map(NodeAddress::id).toList();
+        ReplicaReports reports = loader.collectReports(candidates, QUICK_RESPONSE);
+        if (!hasMajority(candidates, reports)) {
+            reports = loader.collectReports(candidates, SLOW_RESPONSE);
+        }
+        if (reports.topology().version() != now.version()) {
+            return;
+        }
+        if (!hasMajority(candidates, reports)) {
+            throw new TimeoutException("this needs a new Raft group in region " + spec.home()
+                    + ", and too few of that region's nodes are up");
+        }
+        propose(OnDemandEdits.added(
+                now, spec, groupsMax, reports::mayVote, group -> router.leaderOf(group.toString())));
+    }
+
+    private static boolean hasMajority(List<NodeId> candidates, ReplicaReports reports) {
+        return candidates.stream().filter(reports::mayVote).count()
+                > Math.min(VoteBalancer.DEFAULT_VOTERS, candidates.size()) / 2;
+    }
+
+    /**
+     * Records that a starting group has bootstrapped, if it has. That must wait for all of its voters: one that
+     * learned of it earlier would be treated as having lost its disk.
+     *
+     * @return whether all of its voters respond
+     */
+    public boolean advance(Group group) throws InterruptedException {
+        ReplicaReports reports = loader.collectReports(group.voters(), SLOW_RESPONSE);
+        Topology now = reports.topology();
+        if (now.findGroup(group.id()).filter(group::equals).isPresent()
+                && reports.leaderOf(group).isPresent()
+                && group.voters().stream().allMatch(voter -> reports.votes(voter, group))) {
+            propose(OnDemandEdits.begun(now, group.id()));
+        }
+        return group.voters().stream().allMatch(reports::responds);
+    }
+
+    /** Lets databases enter a closed group again. */
+    public void reopen(GroupId id) {
+        Topology now = loader.topology();
+        if (now.findGroup(id).filter(group -> group.tenancy().getIsClosed()).isPresent()) {
+            propose(OnDemandEdits.closed(now, List.of(id), false));
+        }
+    }
+
+    /** Removes the layouts of deleted databases from the topology. */
+    public void forget(Set<Integer> databases) {
+        propose(OnDemandEdits.withoutLayouts(loader.topology(), databases));
+    }
+
+    /** The topology shows whether the version was committed. */
+    private void propose(Topology next) {
+        router.leaderOf(next.metadataGroup().id().toString())
+                .ifPresent(leader -> loader.send(new NodeId(leader), next));
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.placement;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.GroupAllocator;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.GroupSpec;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.PlacementRecord;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** Puts a new database into a group with its home and regions, adding one if necessary. Thread-safe. */
+public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore store) implements GroupAllocator {
+    @Override
+    public GroupId allocate(DatabaseRecord draft) {
+        PlacementRecord placement = draft.getPlacement();
+        GroupSpec spec = new GroupSpec(
+                new RegionId(placement.getHome()),
+                placement.getReadRegionsList().stream().map(RegionId::new).collect(Collectors.toSet()),
+                placement.getDedicated() ? draft.getUuid() : "");
+        try {
+            return groups.obtain(spec, loads::of);
+        } catch (RefusedException refused) {
+            throw Kind.CONFLICT.error("nothing was created: " + refused.getMessage());
+        } catch (TimeoutException unavailable) {
+            throw Kind.UNAVAILABLE.error("nothing was created: " + unavailable.getMessage());
+        } catch (InterruptedException _) {
+            throw stopping();
+        }
+    }
+
+    @Override
+    public boolean accepts(DatabaseRecord record) {
+        try {
+            return groups.topologyAfter(store.revision())
+                    .findGroup(GroupId.parse(record.getFirstGroup()))
+                    .filter(group -> group.admits(record.getUuid()) && !group.isStarting())
+                    // The name may belong to a later group by now.
+                    .filter(group ->
+                            group.isDedicated() == record.getPlacement().getDedicated())
+                    .filter(group ->
+                            group.covers(new RegionId(record.getPlacement().getHome()))
+                                    && record.getPlacement().getReadRegionsList().stream()
+                                            .map(RegionId::new)
+                                            .allMatch(group::covers))
+                    .isPresent();
+        } catch (TimeoutException unavailable) {
+            throw Kind.UNAVAILABLE.error(String.valueOf(unavailable.getMessage()));
+        } catch (InterruptedException _) {
+            throw stopping();
+        }
+    }
+
+    private static CatalogException stopping() {
+        Thread.currentThread().interrupt();
+        return Kind.UNAVAILABLE.error("the node is stopping");
+    }
+}

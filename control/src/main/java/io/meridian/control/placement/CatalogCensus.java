@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.placement;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.catalog.GroupCalls;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.controller.GroupRemovals;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.family.catalog.DatabaseListing;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.TopologyEdit.RefusedException;
+import io.meridian.proto.DatabaseRecord.State;
+import io.meridian.router.Router;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tells which databases need a group, from the latest records and from the group itself. Thread-safe. */
+public record CatalogCensus(Router router, RecordStore store, DatabaseRecords records, GroupCalls groups)
+        implements GroupRemovals.Census {
+    @Override
+    public List<Database> current() throws RefusedException {
+        if (!store.trySync() && hasLevel(groups.metadataGroup())) {
+            throw new RefusedException("the metadata group " + groups.metadataGroup()
+                    + " does not answer, so this node may not know all databases");
+        }
+        Map<Integer, Database> all = new LinkedHashMap<>();
+        router.catalog().configured().forEach(database -> all.put(database.id(), database));
+        records.all()
+                .filter(record -> record.getState() != State.DELETING)
+                .forEach(record -> all.putIfAbsent(record.getId(), Database.of(record)));
+        return List.copyOf(all.values());
+    }
+
+    @Override
+    public boolean mayHaveOpenDatabases(GroupId group) {
+        if (!hasLevel(group.toString())) {
+            return false;
+        }
+        DatabaseListing listing = new DatabaseListing();
+        try {
+            while (groups.read(group.toString(), OpenDatabases.SYSTEM_ID, listing.nextLine())
+                            .reply()
+                    instanceof Reply.Bulk(Bytes page)) {
+                if (!listing.add(page)) {
+                    return !listing.recordHashes().isEmpty();
+                }
+            }
+            return true;
+        } catch (CatalogException _) {
+            return true;
+        }
+    }
+
+    private boolean hasLevel(String group) {
+        return router.views().stream()
+                .anyMatch(view -> view.group().equals(group) && view.featureLevel() >= FeatureLevels.LEVEL_3);
+    }
+}

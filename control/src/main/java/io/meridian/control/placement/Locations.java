@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.placement;
+
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.controller.AutomaticChanges;
+import io.meridian.control.controller.KnownLayouts;
+import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.metadata.GroupSpec;
+import io.meridian.metadata.Region;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Topology;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.DatabaseRecord.Relocation;
+import io.meridian.proto.PlacementRecord;
+import io.meridian.router.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Tells where databases are, which may differ from their records: a change may be pending, or an operator may have
+ * moved them. Thread-safe; it asks no other node and never blocks.
+ */
+public final class Locations {
+    private final Supplier<Topology> topology;
+    private final KnownLayouts layouts;
+    private final OnDemandGroups groups;
+
+    /**
+     * Where a database's main group is.
+     *
+     * @param readRegions the other regions that have replicas, sorted
+     * @param modifyingState what a pending change of its placement is doing, for its owner; empty if there is none
+     */
+    public record Location(String home, List<String> readRegions, boolean isDedicated, String modifyingState) {}
+
+    public Locations(Supplier<Topology> topology, Router router, OnDemandGroups groups) {
+        this.topology = topology;
+        this.layouts = new KnownLayouts(router);
+        this.groups = groups;
+    }
+
+    /** The location of a managed database, or of a configured one that is described as a record. */
+    public Location of(DatabaseRecord record) {
+        Topology now = topology.get();
+        Group group = mainGroupOf(record, now).orElse(null);
+        if (group == null) {
+            // The record has arrived before the topology that has its group.
+            PlacementRecord wanted = record.getPlacement();
+            return new Location(
+                    wanted.getHome(),
+                    wanted.getReadRegionsList().stream().sorted().toList(),
+                    wanted.getDedicated(),
+                    "");
+        }
+        List<String> readRegions = now.regionsOf(group).stream()
+                .filter(region -> !region.equals(group.home()))
+                .map(RegionId::name)
+                .toList();
+        return new Location(group.home().name(), readRegions, group.isDedicated(), stateOf(record, group, now));
+    }
+
+    private String stateOf(DatabaseRecord record, Group group, Topology now) {
+        if (now.move().filter(move -> move.getDatabase() == record.getId()).isPresent()) {
+            return "moving";
+        }
+        if (record.getRelocation() == Relocation.NONE) {
+            return "";
+        }
+        GroupSpec wanted = wantedBy(record, group, now);
+        if (AutomaticChanges.isPlacing(record.getName(), now) || wanted.matches(group, now)) {
+            return "changing regions";
+        }
+        return canBePlaced(wanted, group, now) ? "queued" : "waiting for capacity";
+    }
+
+    private boolean canBePlaced(GroupSpec wanted, Group group, Topology now) {
+        return keepsItsGroup(wanted, group) || groups.hasRoomFor(wanted, now);
+    }
+
+    /** Whether a database's placement is reached by changing its group, rather than by a move. */
+    static boolean keepsItsGroup(GroupSpec wanted, Group group) {
+        return group.isDedicated() && group.tenancy().getDedicatedTo().equals(wanted.dedicatedTo());
+    }
+
+    /**
+     * Returns a record that asks for these read regions beside the home that the database has now, for
+     * {@code ManagedDatabases.update}. Throws CatalogException if that needs a group that may not be added.
+     */
+    public DatabaseRecord withReadRegions(DatabaseRecord record, List<String> readRegions) {
+        Topology now = topology.get();
+        Group group = mainGroupOf(record, now).orElse(null);
+        DatabaseRecord.Builder next = record.toBuilder();
+        next.getPlacementBuilder().clearReadRegions().addAllReadRegions(readRegions);
+        if (group == null) {
+            return next.build();
+        }
+        if (record.getRelocation() != Relocation.NEW_HOME) {
+            next.getPlacementBuilder().setHome(group.home().name());
+        }
+        // An unknown or repeated region is left to the update, which refuses it.
+        GroupSpec wanted = wantedBy(next.build(), group, now);
+        if (!wanted.matches(group, now)) {
+            if (!canBePlaced(wanted, group, now)) {
+                throw Kind.CONFLICT.error("nothing was changed: " + groups.limitReached());
+            }
+            // The record may name these regions already, although the database is elsewhere.
+            if (record.getRelocation() == Relocation.NONE) {
+                next.setRelocation(Relocation.KEEP_HOME);
+            }
+        }
+        return next.build();
+    }
+
+    Optional<Group> mainGroupOf(DatabaseRecord record, Topology now) {
+        return now.findGroup(GroupId.parse(layouts.of(Database.of(record), now).main()));
+    }
+
+    /**
+     * The kind of group that a record asks for. Unless its owner has asked for another home, the database keeps the one
+     * that it has, so that no failover, switchover or move of an operator is undone. Removed regions are ignored.
+     */
+    static GroupSpec wantedBy(DatabaseRecord record, Group group, Topology now) {
+        PlacementRecord placement = record.getPlacement();
+        Set<RegionId> regions = now.regions().stream()
+                .map(Region::id)
+                .filter(region -> region.name().equals(placement.getHome())
+                        || placement.getReadRegionsList().contains(region.name()))
+                .collect(Collectors.toSet());
+        RegionId home = regions.stream()
+                .filter(region -> record.getRelocation() == Relocation.NEW_HOME
+                        && region.name().equals(placement.getHome()))
+                .findFirst()
+                .orElse(group.home());
+        return new GroupSpec(home, regions, placement.getDedicated() ? record.getUuid() : "");
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.placement;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.controller.AutomaticChanges;
+import io.meridian.control.controller.GroupRemovals;
+import io.meridian.control.controller.MetadataLoader;
+import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.control.doctor.Finding;
+import io.meridian.router.Router;
+import io.meridian.store.Replica;
+import io.meridian.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs relocations and the cleanup of groups on the metadata group's leader. Has a thread only while it works. */
+public final class PlacementController implements AutoCloseable {
+    private static final String TASK = "placement";
+    private static final long STEP_MILLIS = 100;
+    /** Each check of a move that may be hopeless asks all nodes. */
+    private static final long MOVE_CHECK_MILLIS = 1_000;
+
+    private final MetadataLoader loader;
+    private final Store store;
+    private final AutomaticChanges changes;
+    private final Relocations relocations;
+    private final GroupCleanup cleanup;
+    private final LeaderTasks tasks = new LeaderTasks();
+    private volatile boolean isLeading;
+
+    /** The components that it shares with the allocator and with operators' commands. */
+    public record Parts(OnDemandGroups groups, GroupLoads loads, GroupRemovals removals, Locations locations) {}
+
+    /** @param emptyTimeout how long a shared group that was added on demand may stay empty */
+    public PlacementController(
+            MetadataLoader loader,
+            Store store,
+            Router router,
+            ManagedDatabases databases,
+            RecordStore records,
+            Parts parts,
+            Duration emptyTimeout) {
+        this.loader = loader;
+        this.store = store;
+        this.changes = new AutomaticChanges(loader, router);
+        this.relocations = new Relocations(
+                loader::topology, databases, records, parts.locations(), parts.groups(), parts.loads(), changes);
+        this.cleanup = new GroupCleanup(
+                loader::topology, databases.records(), parts.loads(), parts.groups(), parts.removals(), emptyTimeout);
+    }
+
+    /** Starts pending work, if this node leads. Call about once a second; does not block. */
+    public void tick() {
+        Optional<Replica> own =
+                store.replica(loader.topology().metadataGroup().id().toString()).filter(Replica::isLeader);
+        isLeading = own.isPresent();
+        if (own.isEmpty()) {
+            cleanup.reset();
+        } else if (hasWork()) {
+            tasks.runWhileLeader(TASK, own.get(), this::run);
+        }
+    }
+
+    private boolean hasWork() {
+        return cleanup.hasWork() || relocations.hasWork() || changes.mayHaveHopelessMove();
+    }
+
+    private void run(LeaderTasks.Tenure tenure) throws InterruptedException {
+        while (tenure.isHeld() && hasWork()) {
+            if (changes.mayHaveHopelessMove()) {
+                changes.endHopelessMove();
+                Thread.sleep(MOVE_CHECK_MILLIS);
+            }
+            cleanup.step();
+            relocations.step();
+            Thread.sleep(STEP_MILLIS); // polls for the end of the change in progress
+        }
+    }
+
+    /** The changes of placement that keep failing, for the doctor. */
+    public List<Finding> findings() {
+        return isLeading ? relocations.findings() : List.of();
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

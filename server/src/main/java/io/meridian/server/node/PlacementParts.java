@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.controller.GroupRemovals;
+import io.meridian.control.controller.MetadataLoader;
+import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.control.placement.Allocator;
+import io.meridian.control.placement.CatalogCensus;
+import io.meridian.control.placement.GroupLoads;
+import io.meridian.control.placement.Locations;
+import io.meridian.control.placement.PlacementController;
+import io.meridian.router.Router;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Store;
+
+/** Wires the components that choose, add and remove the groups of managed databases. */
+public final class PlacementParts implements AutoCloseable {
+    private final GroupRemovals removals;
+    private final Locations locations;
+    private final PlacementController controller;
+
+    /** Makes the catalog use the allocator. */
+    PlacementParts(NodeConfig config, MetadataLoader metadata, Store store, Router router, CatalogParts catalog) {
+        ManagedDatabases databases = catalog.databases();
+        OnDemandGroups groups =
+                new OnDemandGroups(metadata, router, config.placement().groupsMax());
+        GroupLoads loads = new GroupLoads(router.catalog(), databases.records(), metadata::topology);
+        this.removals = new GroupRemovals(
+                metadata, router, new CatalogCensus(router, catalog.records(), databases.records(), catalog.groups()));
+        this.locations = new Locations(metadata::topology, router, groups);
+        this.controller = new PlacementController(
+                metadata,
+                store,
+                router,
+                databases,
+                catalog.records(),
+                new PlacementController.Parts(groups, loads, removals, locations),
+                config.placement().emptyGroupTimeout());
+        databases.allocator(new Allocator(groups, loads, catalog.records()));
+    }
+
+    /** Where databases are now. */
+    public Locations locations() {
+        return locations;
+    }
+
+    GroupRemovals removals() {
+        return removals;
+    }
+
+    PlacementController controller() {
+        return controller;
+    }
+
+    @Override
+    public void close() {
+        controller.close();
+    }
+}
