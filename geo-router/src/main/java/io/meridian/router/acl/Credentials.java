@@ -55,7 +55,7 @@ public final class Credentials {
             new Reply.Failure("ERR Usernames can't contain '+' or '/': a login name has the form database/user+level");
 
     private static final Reply.Failure NO_SIGNATURES =
-            new Reply.Failure("ERR signed requests are not available: this node has no signatures.secret");
+            new Reply.Failure("ERR signed requests are not available: this node has no management.token-key");
 
     /** Each of a user's passwords has its own signing key, and a signature is checked against the newest ones. */
     private static final int SIGNING_KEYS_MAX = 8;
@@ -68,19 +68,13 @@ public final class Credentials {
 
     private final Catalog catalog;
     private final CommandTable commands;
-    private final Optional<SigningKeys> signingKeys;
     private final ActiveUsers users;
     private final PasswordIndex passwords = new PasswordIndex();
     private final CatalogRefreshes refreshes;
     private final Set<String> configuredNames;
+    private volatile Optional<SigningKeys> signingKeys = Optional.empty();
 
-    /** Creates the credentials of a node that accepts no signed requests. */
     public Credentials(Catalog catalog, CommandTable commands) {
-        this(catalog, commands, Optional.empty());
-    }
-
-    public Credentials(Catalog catalog, CommandTable commands, Optional<SigningKeys> signingKeys) {
-        this.signingKeys = signingKeys;
         this.catalog = catalog;
         this.commands = commands;
         this.users = new ActiveUsers(catalog);
@@ -441,6 +435,11 @@ public final class Credentials {
                     return TOKEN_PREFIX
                             + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
                 });
+    }
+
+    /** Enables signed requests. Call this before clients connect. */
+    public void acceptSignatures(SigningKeys keys) {
+        signingKeys = Optional.of(keys);
     }
 
     /** Empty if this node has no secret from which to derive them. */

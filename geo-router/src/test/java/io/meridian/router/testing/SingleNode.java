@@ -61,6 +61,7 @@ public final class SingleNode implements AutoCloseable {
 
     private SingleNode(Credentials credentials, int queueBytesMax, long requestBudgetBytes, CommandTable commands) {
         this.replica = new EngineReplica("us/0", "us-1", commands);
+        credentials.acceptSignatures(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
         this.router = new Router(
                 new Router.Settings(
                         "us-1", REQUEST_MILLIS, REQUEST_MILLIS, KEY_BYTES_MAX, queueBytesMax, requestBudgetBytes),
@@ -128,8 +129,7 @@ public final class SingleNode implements AutoCloseable {
                                         List.of(user("default", TOKEN, false), user("reader", READER_TOKEN, true))),
                                 database("other", 1, Quota.NONE, List.of(user("default", OTHER_TOKEN, false)))),
                         anonymous),
-                AllCommands.TABLE,
-                Optional.of(new SigningKeys(AccessToken.of("the-signing-secret"), "test")));
+                AllCommands.TABLE);
     }
 
     /** The peers of a node that has none. */

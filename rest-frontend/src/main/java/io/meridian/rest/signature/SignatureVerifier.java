@@ -73,7 +73,7 @@ public final class SignatureVerifier {
      */
     public Optional<Verified> verify(HttpRequest request, boolean isTls) throws RestException {
         if (router.credentials().signingKeys().isEmpty()) {
-            throw invalid("this node has no signatures.secret");
+            throw invalid("this node has no management.token-key");
         }
         MessageSignature signature = MessageSignature.in(request.headers());
         if (!signature.text("alg").orElse(ALGORITHM).equals(ALGORITHM)) {

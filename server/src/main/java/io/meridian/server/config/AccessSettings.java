@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The settings for allow-lists, trusted proxies and the wildcard domain.
+ * The settings for allow-lists, trusted proxies, signed requests and the wildcard domain.
  *
  * @param resp the proxies in front of the RESP port; likewise {@code rest} and {@code console}
  * @param domain in lower case; a database's endpoint is {@code name.domain}
@@ -35,6 +35,12 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
             ADDRESSES,
             "The only addresses from which clients may use this database; see [access.md](access.md). "
                     + "Use the same value on all nodes. If unset, every address is allowed.");
+    static final Setting<Boolean> REQUIRES_SIGNATURE = Setting.withDefault(
+            "databases.<database>.requires-signature",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether REST requests must be [signed](access.md#signed-requests); bearer tokens are then "
+                    + "refused over REST. Needs `management.token-key`. Use the same value on all nodes.");
     static final Setting<AddressList> TRUSTED = Setting.optional(
             "proxies.trusted",
             ADDRESSES,
@@ -63,7 +69,7 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
                     + "If unset, the token alone selects the database.");
 
     /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(ALLOWED_IPS, TRUSTED, RESP, REST, CONSOLE, DOMAIN);
+    static final List<Setting<?>> ALL = List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, CONSOLE, DOMAIN);
 
     static AccessSettings of(Values values) {
         AddressList trusted = values.find(TRUSTED).orElse(AddressList.EMPTY);
@@ -75,11 +81,19 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
     }
 
     static AccessPolicy policyOf(Values values, String database) {
-        return new AccessPolicy(values.find(ALLOWED_IPS, database).orElse(AddressList.EMPTY), false);
+        return new AccessPolicy(
+                values.find(ALLOWED_IPS, database).orElse(AddressList.EMPTY), values.get(REQUIRES_SIGNATURE, database));
     }
 
-    /** Reports settings that have no effect without each other, because an allow-list would then see the proxy. */
+    /** Reports settings that cannot work without each other. */
     static void check(Values values, BiConsumer<String, String> report) {
+        if (!values.has(CatalogSettings.TOKEN_KEY) && !values.has(CatalogSettings.TOKEN_KEY_FILE)) {
+            values.keysUnder("databases").stream()
+                    .filter(database -> values.get(REQUIRES_SIGNATURE, database))
+                    .forEach(database -> report.accept(
+                            REQUIRES_SIGNATURE.at(database),
+                            "needs 'management.token-key', from which signing keys are derived"));
+        }
         List<Setting<Proxies.Mode>> proxied = List.of(RESP, REST, CONSOLE).stream()
                 .filter(listener -> values.get(listener) != Proxies.Mode.NONE)
                 .toList();

@@ -31,7 +31,8 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax) 
             KEY,
             "The key from which the tokens of managed databases are derived, so that they can be shown again; see "
                     + "[databases.md](databases.md#tokens). Use the same value on all nodes. If unset, tokens are "
-                    + "random and shown only once.");
+                    + "random and shown only once. The keys for [signed requests](access.md#signed-requests) are "
+                    + "also derived from it.");
     static final Setting<Path> TOKEN_KEY_FILE = Setting.optional(
             "management.token-key-file",
             SettingType.PATH,

@@ -10,6 +10,7 @@ import io.meridian.control.catalog.RecordStore;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.router.Router;
+import io.meridian.router.acl.SigningKeys;
 import io.meridian.server.admin.Health;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
@@ -32,6 +33,8 @@ public final class CatalogParts implements AutoCloseable {
                 config.catalog().tokenKey(),
                 config.catalog().databasesMax(),
                 config.limits().maxMemoryPolicy());
+        settings.tokenKey()
+                .ifPresent(key -> router.credentials().acceptSignatures(new SigningKeys(key, config.cluster())));
         this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);

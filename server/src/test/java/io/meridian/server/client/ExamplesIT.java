@@ -35,8 +35,9 @@ final class ExamplesIT {
     private static final Pattern READS = Pattern.compile("cmdstat_hget:calls=(\\d+)");
 
     @RegisterExtension
-    private static final RunningCluster CLUSTER =
-            new RunningCluster(ClusterPlan.threeRegions(1).withRoundTripMillis(10));
+    private static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.threeRegions(1)
+            .withRoundTripMillis(10)
+            .with("management: {token-key: " + "s".repeat(32) + "}\n"));
 
     private final Web web = new Web();
 
@@ -106,6 +107,21 @@ final class ExamplesIT {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         String set = answer.headers().firstValue("set-cookie").orElseThrow();
         return set.substring(0, set.indexOf(';'));
+    }
+
+    @Test
+    void visitsAreCountedWithoutAToken() {
+        Map<String, String> environment = new HashMap<>(environmentFor("eu-1"));
+        environment.remove("UPSTASH_REDIS_REST_TOKEN");
+        try (Client client = CLUSTER.get().client("us-1")) {
+            environment.put("SIGNING_KEY_ID", "default/default");
+            environment.put(
+                    "SIGNING_KEY",
+                    client.field("ACL SIGNINGKEY default " + LocalCluster.token("us"), "default/default"));
+        }
+        assertThat(node().run(environment, "", example("signed-requests/visits.js"), "/pricing")
+                        .output())
+                .isEqualTo("/pricing: 1 of 1 visits\n");
     }
 
     @Test
