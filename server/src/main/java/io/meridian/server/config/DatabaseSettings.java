@@ -2,11 +2,14 @@
 package io.meridian.server.config;
 
 import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Seeding;
+import io.meridian.metadata.TimeLimits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** The settings of a database in the configuration file. */
@@ -74,6 +77,18 @@ final class DatabaseSettings {
             "The maximum number of clients of this database per node, RESP and HTTP together; over "
                     + "HTTP/2, each request in flight counts as one. If unset, only `limits.connections` "
                     + "applies.");
+    static final Setting<Long> SCRIPT_STEPS = Setting.optional(
+            "databases.<database>.script-steps",
+            SettingType.longCount(ScriptBudget.SCRIPT_STEPS_MIN, ScriptBudget.SCRIPT_STEPS_MAX),
+            "The step limit of one script of this database. Its commands in one log entry may then do the work of "
+                    + "ten such scripts. Needs feature level 3; the leader's value applies to writes. If unset, a "
+                    + "script may run 100,000,000 steps.");
+    static final Setting<Duration> TIME = Setting.optional(
+            "databases.<database>.time-per-minute",
+            SettingType.duration("100ms", "2m"),
+            "The time credits of this database: how long its writes and long reads may take each minute. Beyond "
+                    + "that they wait, and then get `BUSY`. Use the same value on all nodes. If unset, there is no "
+                    + "limit while the database is alone in its group.");
     static final Setting<AccessToken> USER_TOKEN = Setting.optional(
             "databases.<database>.users.<user>.token",
             SettingType.TOKEN,
@@ -119,6 +134,8 @@ final class DatabaseSettings {
             REQUEST_BYTES,
             REPLY_BYTES,
             CONNECTIONS,
+            SCRIPT_STEPS,
+            TIME,
             USER_TOKEN,
             USER_TOKEN_SHA256,
             USER_TOKEN_FILE,
@@ -127,4 +144,9 @@ final class DatabaseSettings {
             USER_CONSISTENCY);
 
     private DatabaseSettings() {}
+
+    static TimeLimits timeLimitsOf(Values values, String database) {
+        return new TimeLimits(
+                values.find(SCRIPT_STEPS, database), values.find(TIME, database).map(Duration::toMillis));
+    }
 }

@@ -13,7 +13,6 @@ import io.meridian.metadata.Quota;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Seeding;
-import io.meridian.metadata.TimeLimits;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.User;
 import io.meridian.metadata.VoteBalancer;
@@ -499,7 +498,7 @@ final class NodeConfigBuilder {
                         values.find(DatabaseSettings.REPLY_BYTES, name)),
                 users,
                 AccessSettings.policyOf(values, name),
-                TimeLimits.NONE,
+                DatabaseSettings.timeLimitsOf(values, name),
                 Optional.empty(),
                 Optional.empty());
     }
