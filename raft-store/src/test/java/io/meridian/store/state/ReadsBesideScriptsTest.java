@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.Errors;
+import java.util.Objects;
+import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
@@ -35,6 +39,7 @@ final class ReadsBesideScriptsTest {
     private static final int NOISY = 0;
     private static final int NEIGHBOUR = 1;
     private static final int THIRD = 2;
+    private static final int CREATED = 70_000;
     private static final Query SIZE = keys -> Reply.Int.of(keys.size());
 
     private final GroupClock clock = new GroupClock(new NodeClock(() -> 0, InstantSource.system()));
@@ -183,6 +188,37 @@ final class ReadsBesideScriptsTest {
 
     private static boolean isHiddenUnconfirmed(KeyspaceView keys) {
         return !keys.exists(Bytes.of("brief")) && keys.sawUnconfirmedExpiry();
+    }
+
+    private void pauseFor(KeyspaceView keys, Runnable writer) {
+        Thread.ofPlatform().daemon().start(writer);
+        eventually("a writer waits", () -> state.lock().isWriterWaiting());
+        Objects.requireNonNull(keys.pause()).letWritesPass();
+    }
+
+    @Test
+    void onlyALongQueryOfACreatedDatabaseLetsAnEntryPass() {
+        CommandBatch batch = new CommandBatch(1, 2);
+        Batches.write(batch, NEIGHBOUR, 0, Args.of("DEL", "k"));
+        Query pausing = keys -> {
+            assertThat(keys.numbered(0).pause()).as("in a transaction or script").isNull();
+            pauseFor(keys, () -> apply(batch).join());
+            return Reply.Int.of(state.appliedIndex());
+        };
+
+        assertThat(state.answer(CREATED, 0, pausing, _ -> {})).isEqualTo(Reply.Int.of(2));
+        assertThat(state.answer(NOISY, 0, keys -> keys.pause() == null ? Reply.OK : Reply.NIL, _ -> {}))
+                .isEqualTo(Reply.OK);
+    }
+
+    @Test
+    void aPausedQueryDoesNotContinueOnAReplacedState() {
+        Query pausing = keys -> {
+            pauseFor(keys, () -> state.replace(GroupState.initialized(AllCommands.TABLE, 1, 1), 5));
+            return Reply.OK;
+        };
+
+        assertThat(state.answer(CREATED, 0, pausing.answering(), _ -> {})).isEqualTo(Errors.KEYS_MOVING);
     }
 
     @Test
