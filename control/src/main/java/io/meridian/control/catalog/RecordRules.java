@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.meridian.control.catalog.CatalogException.Kind;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Names;
 import io.meridian.metadata.Topology;
@@ -86,7 +87,10 @@ final class RecordRules {
         requireAtLeast(1, "connections", limits.hasConnections(), limits.getConnections());
         requireAtLeast(1, "request size", limits.hasRequestBytes(), limits.getRequestBytes());
         requireAtLeast(1, "reply size", limits.hasReplyBytes(), limits.getReplyBytes());
-        requireAtLeast(1, "script steps", limits.hasScriptSteps(), limits.getScriptSteps());
+        requireAtLeast(ScriptBudget.SCRIPT_STEPS_MIN, "script steps", limits.hasScriptSteps(), limits.getScriptSteps());
+        if (limits.getScriptSteps() > ScriptBudget.SCRIPT_STEPS_MAX) {
+            throw Kind.INVALID.error("the limit for script steps must be at most " + ScriptBudget.SCRIPT_STEPS_MAX);
+        }
         requireAtLeast(0, "time per minute", true, limits.getCreditMillisPerMinute());
         requireAtLeast(0, "idle time", true, limits.getSleepAfterMillis());
     }

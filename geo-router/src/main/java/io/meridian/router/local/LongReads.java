@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.entry.Replica;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Environment;
@@ -13,11 +15,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,14 +89,23 @@ public final class LongReads {
 
     /** The executor for a database's queries. It throws RejectedExecutionException when the queue is full. */
     Executor executorFor(Replica replica, int database) {
-        return query -> add(replica, database, () -> {
+        return query -> add(replica.group(), database, () -> {
             replica.yieldToWrites();
             query.run();
         });
     }
 
-    private synchronized void add(Replica replica, int database, Runnable query) {
-        Queue<Queued> queries = queues.computeIfAbsent(new Account(replica.group(), database), _ -> new ArrayDeque<>());
+    /** Computes something for a database that needs no replica; fails with BUSY if too much of that is queued. */
+    public <T> CompletableFuture<T> supply(int database, Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, task -> add("", database, task));
+        } catch (RejectedExecutionException full) {
+            throw new CommandException(FailureKind.BUSY.failure(full.getMessage() + "; the command was not run"));
+        }
+    }
+
+    private synchronized void add(String group, int database, Runnable query) {
+        Queue<Queued> queries = queues.computeIfAbsent(new Account(group, database), _ -> new ArrayDeque<>());
         if (queries.size() >= WAITING_MAX + THREADS - running.size()) {
             throw new RejectedExecutionException("too many long queries are queued");
         }

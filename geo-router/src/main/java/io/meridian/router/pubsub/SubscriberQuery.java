@@ -2,6 +2,7 @@
 package io.meridian.router.pubsub;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.FeatureLevels;
@@ -16,6 +17,7 @@ import io.meridian.router.route.Peers;
 import io.meridian.router.route.RoutedLayout;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Reads other nodes' subscribers from a group's subscriber table, for PUBSUB. It uses the local replica, or else the
@@ -57,6 +59,13 @@ public final class SubscriberQuery {
             peers.read(leader, read, query);
         }
         return context.environment().orTimeout(query.items, TIMEOUT_MILLIS).exceptionally(_ -> List.of());
+    }
+
+    /** Runs work that visits all subscriptions of a database; for a created one, off the event loop. */
+    <T> CompletableFuture<T> visitAll(int database, Supplier<T> work) {
+        return DatabaseIds.isCreated(database)
+                ? longReads.supply(database, work)
+                : CompletableFuture.completedFuture(work.get());
     }
 
     private static final class Answer implements LocalRead.Completion, Replica.ReadCompletion {

@@ -237,11 +237,15 @@ public final class Subscriptions implements Session.PubSub {
 
     @Override
     public CompletableFuture<List<Bytes>> activeNames(Kind kind, @Nullable Bytes pattern) {
-        Glob wanted = pattern == null ? null : Glob.of(pattern);
-        NavigableSet<Bytes> active = new TreeSet<>(registry.names(clientState.databaseId(), kind));
-        active.removeIf(name -> wanted != null && !wanted.matches(name));
+        Glob wanted = pattern == null ? null : Glob.of(pattern.copy());
+        int database = clientState.databaseId();
+        CompletableFuture<NavigableSet<Bytes>> local = pubSub.query().visitAll(database, () -> {
+            NavigableSet<Bytes> active = new TreeSet<>(registry.names(database, kind));
+            active.removeIf(name -> wanted != null && !wanted.matches(name));
+            return active;
+        });
         return queryOtherNodes(SubscriberCommands.namesLine(context.self(), kind.toTopicKind(), pattern))
-                .thenApply(others -> {
+                .thenCombine(local, (others, active) -> {
                     others.forEach(name -> active.add(((Reply.Bulk) name).bytes()));
                     return List.copyOf(active);
                 });

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import io.meridian.engine.apply.GroupState;
-import io.meridian.engine.Errors;
-import java.util.Objects;
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
@@ -26,6 +25,7 @@ import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -201,7 +201,9 @@ final class ReadsBesideScriptsTest {
         CommandBatch batch = new CommandBatch(1, 2);
         Batches.write(batch, NEIGHBOUR, 0, Args.of("DEL", "k"));
         Query pausing = keys -> {
-            assertThat(keys.numbered(0).pause()).as("in a transaction or script").isNull();
+            assertThat(keys.numbered(0).pause())
+                    .as("in a transaction or script")
+                    .isNull();
             pauseFor(keys, () -> apply(batch).join());
             return Reply.Int.of(state.appliedIndex());
         };

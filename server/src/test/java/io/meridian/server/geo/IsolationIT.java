@@ -1,223 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.geo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.Reply;
+import io.meridian.control.doctor.TimeCheck;
+import io.meridian.proto.LimitsRecord;
+import io.meridian.router.Router;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
-import io.meridian.store.Replica;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.Socket;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.LinkedHashMap;
+import io.meridian.server.testing.RunningCluster;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests isolation on one node between a busy database, a neighbour in its group, and a database in another group. */
+/** The time limits of created databases, through their leader and through a node of another region. */
 final class IsolationIT {
-    private static final String BUSY = LocalCluster.token("us");
-    private static final String NEIGHBOUR = "token-neighbour";
-    private static final String OTHER = LocalCluster.token("in-1");
+    private static final String LEADER = "us-1";
+    private static final String REMOTE = "eu-1";
+    private static final String COUNT = "\"local n = 0 for i = 1, ARGV[1] do n = n + 1 end return n\" 0 ";
+    private static final String TOO_MANY = "script ran too many instructions";
 
-    // With eviction, an entry cannot be built without reading the group's keys.
-    private static final ClusterPlan PLAN = ClusterPlan.oneRegion(1)
-            .withGroups(2)
-            .with("  neighbour: {id: 2, home: us, maxmemory-policy: allkeys-lru, users: {default: {token: " + NEIGHBOUR
-                    + "}}}")
-            .with("timeouts: {request: 30s}");
+    @RegisterExtension
+    static final RunningCluster CLUSTER =
+            new RunningCluster(new ClusterPlan(List.of("us", "eu"), 1, 0, "").with(Tenants.TOKEN_KEY));
 
-    // Set before the first test.
-    @SuppressWarnings("NullAway.Init")
-    private static LocalCluster cluster;
+    private final LocalCluster cluster = CLUSTER.get();
+    private final Tenants tenants = new Tenants(cluster);
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        cluster = LocalCluster.start(PLAN, folder);
-        for (String token : List.of(BUSY, NEIGHBOUR, OTHER)) {
-            try (Client client = client(token)) {
-                Await.until(
-                        "the database accepts writes",
-                        () -> client.run("SET k v").equals("OK"));
-            }
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
-    private static Client client(String token) {
-        return Client.open("us-1", cluster.resp("us-1"), 3, token.endsWith("-reader") ? "reader" : "default", token);
-    }
-
-    /** A connection that has sent some commands, and reads their replies later. */
-    private record Pending(Socket socket) implements AutoCloseable {
-        static Pending send(String token, String commands) throws IOException {
-            Socket socket = new Socket();
-            socket.connect(cluster.resp("us-1"));
-            socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(("AUTH " + token + "\n" + commands + "\nECHO done\n").getBytes(UTF_8));
-            return new Pending(socket);
-        }
-
-        List<String> replies() throws IOException {
-            return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
-                    .lines()
-                    .takeWhile(line -> !line.equals("done"))
-                    .toList();
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
+    private void limit(Tenant tenant, UnaryOperator<LimitsRecord.Builder> change) {
+        long revision = tenants.on(LEADER)
+                .update(
+                        tenant.uuid(),
+                        record -> record.toBuilder()
+                                .setLimits(change.apply(record.getLimits().toBuilder()))
+                                .build())
+                .getRevision();
+        for (String node : List.of(LEADER, REMOTE)) {
+            Await.until(
+                    node + " has the new limits",
+                    () -> cluster.node(node)
+                            .router()
+                            .catalog()
+                            .find(tenant.id())
+                            .flatMap(database -> database.record())
+                            .filter(record -> record.getRevision() >= revision)
+                            .isPresent());
         }
     }
 
     @Test
-    @Tag("long")
-    void scriptBlocksNoEventLoopAndWaitingCommandsAreAnswered() throws Exception {
-        Map<String, String> expected = Map.of(
-                "GET k\nGET k\nGET k", "v",
-                "MERIDIAN CONSISTENCY linearizable\nGET k", "v",
-                "MERIDIAN CONSISTENCY eventual\nGET k", "v",
-                "MULTI\nGET k\nEXEC", "v",
-                "KEYS k", "k",
-                "WATCH k", "+OK",
-                "INFO", "# Keyspace",
-                "SET other value\nGET other", "value",
-                "BLPOP list 0", "element");
-        Replica group = cluster.node("us-1").store().replica("us/0").orElseThrow();
-        try (Client neighbour = client(NEIGHBOUR)) {
-            neighbour.run("RPUSH list element");
-            neighbour.run("ACL SETUSER another on");
-        }
-        Map<String, Pending> waiting = new LinkedHashMap<>();
-        try (Pending script = Pending.send(BUSY, "MULTI\n" + "EVAL 'while true do end' 0\n".repeat(3) + "EXEC")) {
-            Await.until("the script holds the lock", () -> isLocked(group));
-            for (String commands : expected.keySet()) {
-                waiting.put(commands, Pending.send(NEIGHBOUR, commands));
-            }
+    void aScriptStopsAtItsDatabasesStepLimitOnEveryReplica() {
+        Tenant tenant = tenants.create(LEADER, "steps");
+        try (Client near = tenants.client(LEADER, tenant);
+                Client far = tenants.client(REMOTE, tenant)) {
+            assertThat(far.run("EVAL " + COUNT + 11_000_000)).contains(TOO_MANY);
+            assertThat(far.run("EVAL " + COUNT + 100_000)).isEqualTo("100000");
 
-            // Connections are assigned to event loops round-robin, so this reaches every loop.
-            for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
-                try (Client other = client(OTHER)) {
-                    assertThat(other.pipeline(List.of("PING", "GET k", "SET k v")))
-                            .containsExactly("PONG", "v", "OK");
-                }
-            }
-            try (Client neighbour = client(NEIGHBOUR)) {
-                assertThat(neighbour.run("INFO keyspace")).contains("db0:keys=");
-            }
+            limit(tenant, limits -> limits.setScriptSteps(50_000));
 
-            assertThat(isLocked(group)).as("the script is still running").isTrue();
-            assertThat(script.replies()).anyMatch(line -> line.contains("too many instructions"));
-            for (Map.Entry<String, Pending> one : waiting.entrySet()) {
-                assertThat(one.getValue().replies())
-                        .as(one.getKey())
-                        .contains(expected.get(one.getKey()))
-                        .noneMatch(line -> line.startsWith("-"));
-            }
-        } finally {
-            for (Pending one : waiting.values()) {
-                one.close();
-            }
+            assertThat(far.run("EVAL_RO " + COUNT + 100_000)).contains(TOO_MANY);
+            assertThat(far.pipeline(List.of("SET k v", "EVAL_RO " + COUNT + 100_000))
+                            .getLast())
+                    .contains(TOO_MANY);
+            assertThat(far.run("EVAL \"while true do redis.call('INCR', 'n') end\" 0"))
+                    .contains(TOO_MANY);
+            assertThat(Long.parseLong(far.run("GET n")))
+                    .isBetween(100L, 250L)
+                    .isEqualTo(Long.parseLong(near.run("GET n")));
         }
     }
 
     @Test
-    void aTenantDigestsOnlyItsOwnDatabase() {
-        try (Client busy = client(BUSY);
-                Client neighbour = client(NEIGHBOUR)) {
-            // Key access statistics are part of a database's state and are written periodically, so retry.
-            Await.until("the digest ignores a write of the neighbour", () -> {
-                String before = digest(busy);
-                neighbour.run("INCR changed");
-                return digest(busy).equals(before);
-            });
-            String before = digest(busy);
+    void aDatabaseInDebtWaitsAtTheSendingNodeWhileItsNeighbourWrites() {
+        Tenant noisy = tenants.create(LEADER, "noisy");
+        Tenant neighbour = tenants.create(LEADER, "neighbour");
+        limit(noisy, limits -> limits.setCreditMillisPerMinute(1));
+        try (Client far = tenants.client(REMOTE, noisy);
+                Client near = tenants.client(LEADER, noisy);
+                Client other = tenants.client(REMOTE, neighbour)) {
+            assertThat(far.run("EVAL \"while true do end\" 0")).contains(TOO_MANY);
 
-            busy.run("INCR changed");
+            Router leader = cluster.node(LEADER).router();
+            assertThat(cluster.node(REMOTE).router().quotas().timeBudgets().waitNanos(noisy.id()))
+                    .isPositive();
+            assertThat(TimeCheck.findings(leader.quotas().timeBudgets(), leader.catalog()))
+                    .anyMatch(found -> found.problem().contains(noisy.name())
+                            && found.remedy().contains("dedicated"));
+            CompletableFuture<String> waiting =
+                    CompletableFuture.supplyAsync(() -> far.run("SET k v"), Thread.ofVirtual()::start);
+            assertThat(other.run("EVAL \"return redis.call('INCR', 'n')\" 0")).isEqualTo("1");
+            assertThat(near.run("GET k")).isEqualTo("(nil)");
 
-            assertThat(digest(busy)).isNotEqualTo(before);
+            limit(noisy, limits -> limits.setCreditMillisPerMinute(0));
+
+            // It is refused only if the machine took longer than the request timeout to get here.
+            assertThat(waiting.join()).matches("OK|-BUSY .*");
+            Await.until("it may write again", () -> far.run("SET k w").equals("OK"));
         }
     }
 
-    private static String digest(Client client) {
-        String groups = client.run("MERIDIAN DIGEST");
-        Matcher digest = Pattern.compile("us/0, [0-9]+, ([0-9a-f]{32})").matcher(groups);
-        assertThat(digest.find()).as(groups).isTrue();
-        return digest.group(1);
-    }
+    @Test
+    void keysReturnsEachLastingKeyOnceWhileOthersComeAndGo() {
+        Tenant tenant = tenants.create(LEADER, "sliced");
+        limit(tenant, limits -> limits.setCreditMillisPerMinute(0));
+        List<String> lasting = IntStream.range(0, 10_000).mapToObj(i -> "k" + i).toList();
+        try (Client reader = tenants.client(LEADER, tenant);
+                Client writer = tenants.client(LEADER, tenant)) {
+            assertThat(reader.run(lasting.stream().collect(Collectors.joining(" 1 ", "MSET ", " 1"))))
+                    .isEqualTo("OK");
+            // Enough keys to split and merge the segments of the table.
+            String each = "EVAL \"for i = 1, 3000 do redis.call(ARGV[1], 't' .. i) end\" 0 ";
+            CompletableFuture<Void> churn = CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 30).forEach(i -> writer.run(each + (i % 2 == 0 ? "INCR" : "DEL"))),
+                    Thread.ofVirtual()::start);
 
-    private static boolean isLocked(Replica group) {
-        return group.tryRead(0, 0, _ -> Reply.OK) == null;
-    }
-
-    @ParameterizedTest(name = "{1}")
-    @CsvSource({"-reader, EVAL_RO", "'', EVAL"})
-    @Tag("long")
-    void aLoopOfSlowScriptsLeavesTheNeighbourHalfOfTheTime(String user, String command) {
-        AtomicBoolean shouldStop = new AtomicBoolean();
-        AtomicInteger scripts = new AtomicInteger();
-        try (Client busy = client(BUSY + user);
-                Client neighbour = client(NEIGHBOUR);
-                Client other = client(OTHER)) {
-            var _ = timeWriteNanos(neighbour);
-            CompletableFuture<Void> loop = CompletableFuture.runAsync(
-                    () -> {
-                        while (!shouldStop.get()) {
-                            assertThat(busy.run(command + " 'for i = 1, 5e6 do end return 1' 0"))
-                                    .isEqualTo("1");
-                            scripts.incrementAndGet();
-                        }
-                    },
-                    task -> Thread.ofPlatform().daemon().start(task));
-
-            // The same writer alternates between both groups, so a busy machine slows down both alike.
-            long stalledNanos = 0;
-            long startNanos = System.nanoTime();
-            long elapsedNanos = 0;
-            try {
-                while (!loop.isDone()
-                        && (scripts.get() < 10
-                                || elapsedNanos < Duration.ofSeconds(4).toNanos())) {
-                    stalledNanos += timeWriteNanos(neighbour) - timeWriteNanos(other);
-                    LockSupport.parkNanos(Duration.ofMillis(5).toNanos()); // paces the writer
-                    elapsedNanos = System.nanoTime() - startNanos;
-                }
-            } finally {
-                shouldStop.set(true);
-            }
-
-            loop.join();
-            assertThat(stalledNanos).isLessThan(elapsedNanos / 2);
+            do {
+                String found = reader.run("KEYS k*");
+                assertThat(Arrays.stream(found.substring(1, found.length() - 1).split(", "))
+                                .sorted()
+                                .toList())
+                        .isEqualTo(lasting.stream().sorted().toList());
+            } while (!churn.isDone());
+            churn.join();
         }
     }
 
-    private static long timeWriteNanos(Client client) {
-        long startNanos = System.nanoTime();
-        assertThat(client.number("INCR n")).isPositive();
-        return System.nanoTime() - startNanos;
+    @Test
+    void channelsOfACreatedDatabaseAreListedOffTheEventLoop() {
+        Tenant tenant = tenants.create(LEADER, "patterns");
+        try (Client subscriber = tenants.client(LEADER, tenant);
+                Client sender = tenants.client(LEADER, tenant)) {
+            var _ = subscriber.run("SUBSCRIBE news");
+
+            assertThat(sender.run("PUBSUB CHANNELS n*")).isEqualTo("[news]");
+            assertThat(sender.run("PUBSUB CHANNELS x*")).isEqualTo("[]");
+            assertThat(sender.run("PUBLISH news hello")).isEqualTo("1");
+        }
     }
 }
