@@ -49,6 +49,12 @@ public record Digest(long high, long low) {
             part.clear();
         }
 
+        /** Adds all parts of another sum. */
+        public void add(Digest parts) {
+            high += parts.high;
+            low += parts.low;
+        }
+
         public Digest digest() {
             return new Digest(high, low);
         }

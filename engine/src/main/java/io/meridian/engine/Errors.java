@@ -4,6 +4,7 @@ package io.meridian.engine;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The error replies that several command families share. */
 public final class Errors {
@@ -55,7 +56,17 @@ public final class Errors {
     public static final Reply.Failure CROSS_REGION =
             FailureKind.CROSSREGION.failure("Keys in request don't have the same home");
 
+    /** The result of a read that needs the keys of a sleeping database. Its caller wakes the database and retries. */
+    public static final Reply.Failure ASLEEP = FailureKind.LOADING.failure("the database is asleep on this node");
+
     private Errors() {}
+
+    /** Whether a replica has answered {@link #ASLEEP}. */
+    // Compares references, because a script can return an equal error.
+    @SuppressWarnings("ReferenceEquality")
+    public static boolean isAsleep(@Nullable Reply reply) {
+        return reply == ASLEEP;
+    }
 
     public static CommandException syntax() {
         return new CommandException(SYNTAX);

@@ -1,20 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.apply;
 
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.KeysLoader;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.FunctionLibraries.Library;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over one database as of its creation, while entries keep being applied.
  *
  * <p>Alternate {@link #take} under the group's shared lock with {@link #visitTaken} outside it, then call
- * {@link #close} under the lock. Use from one thread at a time.
+ * {@link #close} under the lock. A {@linkplain #stub sleeping} database is read from its file instead, and stays asleep.
+ * Use from one thread at a time.
  */
 public final class DatabaseCursor {
     private final GroupState state;
@@ -23,6 +30,9 @@ public final class DatabaseCursor {
     private final List<Library> libraries;
     private final @Nullable KeyOwnership ownership;
     private final KeysSnapshot keys;
+    // For a sleeping database: its file, and the keys that were last read from it.
+    private SleepFile.@Nullable Scan file;
+    private KeysLoader.@Nullable Block read;
 
     DatabaseCursor(GroupState state, int database) {
         this.state = state;
@@ -65,7 +75,7 @@ public final class DatabaseCursor {
 
     /** The number of keys in the captured state, including expired ones. */
     public long keyCount() {
-        return keys.keyCount();
+        return stub().map(SleepingKeys::size).orElseGet(keys::keyCount);
     }
 
     /** See {@link KeysSnapshot#retainedBytes}; needs the group's shared lock. */
@@ -80,12 +90,39 @@ public final class DatabaseCursor {
 
     /** Captures the next keys; returns false at the end. Needs the group's shared lock for a few microseconds. */
     public boolean take() {
+        if (stub().isPresent()) {
+            throw new IllegalStateException("the database is asleep, so its keys must be read from its file");
+        }
         return keys.take(SnapshotCursor.BLOCK_BYTES);
+    }
+
+    /** The database's stub if it was asleep. Call {@link #readFrom} then, and use {@link #takeFromFile}. */
+    public Optional<SleepingKeys> stub() {
+        return keys.sleepers().stream().findFirst();
+    }
+
+    /** Sets the file of a sleeping database; the caller closes it. */
+    public void readFrom(InputStream in) throws IOException {
+        SleepingKeys stub = stub().orElseThrow();
+        file = new SleepFile.Scan(
+                in,
+                stub,
+                state.residency().beginWake(stub, state.commands().values()).loader());
+    }
+
+    /** Like {@link #take}, for a sleeping database; needs no lock. Throws CorruptBytesException for a damaged file. */
+    public boolean takeFromFile() throws IOException {
+        read = Objects.requireNonNull(file).next();
+        return read != null;
     }
 
     /** Visits the captured keys that had not expired, in ascending order of numbered database. */
     public void visitTaken(KeysSnapshot.Visitor visitor) {
-        keys.visitTaken(times.nowMillis(), visitor);
+        if (read != null) {
+            read.visit(times.nowMillis(), visitor);
+        } else {
+            keys.visitTaken(times.nowMillis(), visitor);
+        }
     }
 
     /** Ends the iteration, complete or not; needs the group's shared lock. */

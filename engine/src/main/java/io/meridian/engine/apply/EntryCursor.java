@@ -162,6 +162,15 @@ public final class EntryCursor {
                     }
                     case Section.Expire expire ->
                         new Reply[] {Reply.Int.of(state.keys().expireUpTo(epochMillis, expire.limit()))};
+                    case Section.ExpireIn expire ->
+                        new Reply[] {
+                            Reply.Int.of(
+                                    state.keys().activeExpiry().run(epochMillis, expire.limit(), expire.databases()))
+                        };
+                    case Section.Wake wake -> {
+                        state.residency().expectWrite(wake.database());
+                        yield NONE;
+                    }
                     case Section.Writes writes -> writes(writes, batch, timer);
                 };
         next++;
@@ -224,9 +233,11 @@ public final class EntryCursor {
             CommandBatch.Item item = batch == null ? null : batch.items().get(i);
             Query query = item == null ? null : item.query();
             if (item != null && query != null) {
+                state.residency().enter(item.database(), true);
                 NumberedView view = state.view(item.database(), item.number(), epochMillis, readSeed())
                         .countedWith(piggybackedScripts);
                 replies[i] = read(i, query, view, budget, timer);
+                state.residency().leave();
             } else if (known == null) {
                 if (writes > 0
                         && (writes % KeyPrefetcher.COUNT == 0 || state.items().hadProcedure())) {

@@ -17,6 +17,7 @@ import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
+import io.meridian.engine.keyspace.ActiveExpiry;
 import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.Keyspace;
@@ -24,6 +25,7 @@ import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.ReaderGate;
+import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -127,7 +129,7 @@ public final class GroupState {
         return keys.size(database);
     }
 
-    /** See {@link io.meridian.engine.keyspace.OutboundKeysTracker#begin}; needs the shared lock. */
+    /** See {@link io.meridian.engine.keyspace.OutboundKeys.Tracker#begin}; needs the shared lock. */
     public OutboundKeys beginOutboundKeys(int database, Layout from, Layout to, String target) {
         return keys.outboundKeys().begin(database, from, to, target);
     }
@@ -202,7 +204,8 @@ public final class GroupState {
     }
 
     /**
-     * When the next key or field expires and the leader must propose an Expire; {@link Keyspace#NEVER} if none does.
+     * When the next resident key or field expires and the leader must propose an Expire; {@link Keyspace#NEVER} if none
+     * does.
      */
     public long earliestExpiry() {
         return keys.earliestExpiry();
@@ -231,6 +234,20 @@ public final class GroupState {
     /** The databases that have keys here. */
     public Databases databases() {
         return keys.databases();
+    }
+
+    /** Which databases are in memory on this replica. */
+    public Residency residency() {
+        return keys.residency();
+    }
+
+    /** The part of {@link #memoryBytes()} that is on this node's heap. */
+    public long residentBytes() {
+        return keys.memoryBytes() - keys.residency().sleepingBytes();
+    }
+
+    public ActiveExpiry activeExpiry() {
+        return keys.activeExpiry();
     }
 
     /** This node's clock for LRU and LFU statistics. */

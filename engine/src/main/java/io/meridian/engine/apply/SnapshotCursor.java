@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
  * {@link #digest} instead of write computes a digest for comparing replicas.
  *
  * <pre>
- * snapshot = "MERIDSNP" version:u8 run(1, header) run(2, keys)* block(3, end)      version = 5
+ * snapshot = "MERIDSNP" 5 run(1, header) run(2, keys)* block(3, end)
+ *          | "MERIDSNP" 6 run(1, header) run(5, stub+) run(2, keys)* block(3, end)     see SleepingKeys
  * run      = block(kind, start) block(4, more)*        content of any length, split wherever a block is full
  * block    = kind:u8 length:i32 crc:i32 content        crc = CRC32C of kind, length and content
  * header   = level:varint introducedIn:bytes index:varint epochMillis:i64 initialized:u8 seed:i64 incarnation:i64
@@ -24,14 +25,19 @@ import java.util.zip.CRC32C;
  * end      = keys:varint blocks:varint total:i32       total = CRC32C of "MERIDSNP", version,
  *                                                        and the headers of all earlier blocks
  * </pre>
+ *
+ * <p>Version 6 is written only if databases are asleep. Their keys are in files of their own ({@link SleepFile}), and
+ * count in the header but not in the end block.
  */
 public final class SnapshotCursor {
     static final long MAGIC = 0x4d45524944534e50L;
     static final int VERSION = 5;
+    static final int VERSION_WITH_STUBS = 6;
     static final int HEADER = 1;
     static final int KEYS = 2;
     static final int END = 3;
     static final int MORE = 4;
+    static final int STUBS = 5;
 
     /** The length of a block header: kind, length and checksum. */
     static final int BLOCK_HEAD = 9;
@@ -51,14 +57,11 @@ public final class SnapshotCursor {
     private final ByteWriter header;
     private final Consumer<ByteWriter> auxiliary;
     private final DedupTable replies;
-    private final CRC32C total = new CRC32C();
-    private final ByteWriter block = ByteWriter.chunked(BLOCK_BYTES_MAX, _ -> continueBlock());
-    private Consumer<Bytes> out = _ -> {};
+    private final BlockWriter blocks = new BlockWriter();
     private boolean isHeaderWritten;
     private boolean isAtEnd;
     private boolean isWritten;
     private long writtenKeys;
-    private long blocks;
 
     /** @param auxiliary writes the auxiliary state as of the snapshot's start */
     SnapshotCursor(
@@ -85,7 +88,7 @@ public final class SnapshotCursor {
         return keys;
     }
 
-    /** The number of keys in the snapshot. */
+    /** The number of keys in the snapshot, without those of sleeping databases. */
     public long keyCount() {
         return keys.keyCount();
     }
@@ -107,24 +110,18 @@ public final class SnapshotCursor {
         if (isWritten) {
             throw new IllegalStateException("the snapshot is already complete");
         }
-        out = to;
+        blocks.into(to);
         if (!isHeaderWritten) {
             isHeaderWritten = true;
-            block.i64(MAGIC);
-            block.u8(VERSION);
-            total.update(block.array(), 0, block.length());
-            emitBlock();
-            beginBlock(HEADER);
-            block.raw(header.array(), 0, header.length());
-            replies.writeTo(block);
-            auxiliary.accept(block);
-            endBlock();
+            blocks.start(MAGIC, keys.sleepers().isEmpty() ? VERSION : VERSION_WITH_STUBS);
+            blocks.run(HEADER, this::writeHeader);
+            if (!keys.sleepers().isEmpty()) {
+                blocks.run(STUBS, out -> keys.sleepers().forEach(stub -> stub.writeTo(out)));
+            }
         }
         if (!isAtEnd) {
             writtenKeys += keys.takenCount();
-            beginBlock(KEYS);
-            keys.writeTaken(block);
-            endBlock();
+            blocks.run(KEYS, keys::writeTaken);
         }
         if (isAtEnd) {
             isWritten = true;
@@ -132,12 +129,14 @@ public final class SnapshotCursor {
                 throw new IllegalStateException(
                         "snapshot wrote " + writtenKeys + " keys, but expected " + keys.keyCount());
             }
-            beginBlock(END);
-            block.varint(writtenKeys);
-            block.varint(blocks - 1);
-            block.i32((int) total.getValue());
-            endBlock();
+            blocks.end(writtenKeys);
         }
+    }
+
+    private void writeHeader(ByteWriter out) {
+        out.raw(header.array(), 0, header.length());
+        replies.writeTo(out);
+        auxiliary.accept(out);
     }
 
     /**
@@ -147,10 +146,9 @@ public final class SnapshotCursor {
     public void digest(Digest.Sum sum) {
         if (!isHeaderWritten) {
             isHeaderWritten = true;
-            sum.part().raw(header.array(), 0, header.length());
-            replies.writeTo(sum.part());
-            auxiliary.accept(sum.part());
+            writeHeader(sum.part());
             sum.add();
+            keys.sleepers().forEach(stub -> sum.add(stub.digest()));
         }
         keys.digestTaken(sum);
     }
@@ -159,32 +157,6 @@ public final class SnapshotCursor {
     public void close() {
         keys.close();
         state.closed(this);
-    }
-
-    private void beginBlock(int kind) {
-        blocks++;
-        block.u8(kind);
-        block.i32(0);
-        block.i32(0);
-    }
-
-    private void endBlock() {
-        int length = block.length() - BLOCK_HEAD;
-        block.i32At(1, length);
-        block.i32At(5, blockChecksum(block.array(), 0, length));
-        total.update(block.array(), 0, BLOCK_HEAD);
-        emitBlock();
-    }
-
-    private void emitBlock() {
-        out.accept(block.toBytes());
-        block.clear();
-    }
-
-    /** Continues the current content in a new block, because this one is full. */
-    private void continueBlock() {
-        endBlock();
-        beginBlock(MORE);
     }
 
     /** The checksum of the block that starts at an offset, including its kind and length. */

@@ -61,13 +61,9 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
     static Section section(int kind, ByteReader in) {
         return switch (kind) {
             case EntryWriter.WRITES -> writes(in);
-            case EntryWriter.EXPIRE -> {
-                long limit = in.varint();
-                if (limit < 0 || limit > Integer.MAX_VALUE) {
-                    throw new CorruptEntryException("invalid expiry limit of " + limit + " keys");
-                }
-                yield new Section.Expire((int) limit);
-            }
+            case EntryWriter.EXPIRE -> new Section.Expire(expiryLimit(in));
+            case EntryWriter.EXPIRE_IN -> expireIn(in);
+            case EntryWriter.WAKE -> new Section.Wake(database(in));
             case EntryWriter.GENESIS -> new Section.Genesis(in.i64(), in.i64());
             case EntryWriter.LEGACY -> new Section.Legacy(in.u8() == 1);
             case EntryWriter.BUDGET -> {
@@ -109,6 +105,23 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.EVICT -> evict(in);
             default -> throw NewerVersionException.unknown("a section of kind " + kind);
         };
+    }
+
+    private static int expiryLimit(ByteReader in) {
+        long limit = in.varint();
+        if (limit < 0 || limit > Integer.MAX_VALUE) {
+            throw new CorruptEntryException("invalid expiry limit of " + limit + " keys");
+        }
+        return (int) limit;
+    }
+
+    private static Section expireIn(ByteReader in) {
+        int limit = expiryLimit(in);
+        List<Integer> databases = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            databases.add(database(in));
+        }
+        return new Section.ExpireIn(limit, databases);
     }
 
     private static Section evict(ByteReader in) {

@@ -27,6 +27,8 @@ import java.util.zip.CRC32C;
  *         | 11 database:varint                                      a database can evict keys
  *         | 12 database:varint                                      an overdrawn database is within its reserve
  *         | 13                                                      all databases are
+ *         | 14 limit:varint count:varint database:varint*           remove expired keys of these databases
+ *         | 15 database:varint                                      writes to a database will follow
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
  * </pre>
@@ -48,6 +50,8 @@ public final class EntryWriter {
     static final int EVICTING = 11;
     static final int RESERVE = 12;
     static final int ALL_RESERVE = 13;
+    static final int EXPIRE_IN = 14;
+    static final int WAKE = 15;
     static final int SCRIPT_LIMIT = 20;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
@@ -105,6 +109,16 @@ public final class EntryWriter {
             case Section.Expire expire -> {
                 out.u8(EXPIRE);
                 out.varint(expire.limit());
+            }
+            case Section.ExpireIn expire -> {
+                out.u8(EXPIRE_IN);
+                out.varint(expire.limit());
+                out.varint(expire.databases().size());
+                expire.databases().forEach(out::varint);
+            }
+            case Section.Wake wake -> {
+                out.u8(WAKE);
+                out.varint(wake.database());
             }
             case Section.Genesis genesis -> {
                 out.u8(GENESIS);

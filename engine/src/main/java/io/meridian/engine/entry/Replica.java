@@ -141,6 +141,11 @@ public interface Replica extends GroupView {
         var _ = read(database, 0, query.answering());
     }
 
+    /** The databases that are asleep on this replica. */
+    default Sleepers sleepers() {
+        return Sleepers.NONE;
+    }
+
     /** The time since a write to any other database was applied here; {@link Long#MAX_VALUE} if there was none. */
     default long nanosSinceOtherWrite(int database) {
         return Long.MAX_VALUE;

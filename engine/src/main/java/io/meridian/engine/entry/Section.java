@@ -78,6 +78,23 @@ public sealed interface Section {
     record Expire(int limit) implements Section {}
 
     /**
+     * Like {@link Expire}, in these databases only, so that no other one wakes. Needs feature level 3.
+     *
+     * @param databases in the order in which they are visited
+     */
+    record ExpireIn(int limit, List<Integer> databases) implements Section {
+        public ExpireIn {
+            databases = List.copyOf(databases);
+        }
+    }
+
+    /**
+     * Announces writes to a database, so that a replica on which it sleeps can wake it before they arrive. It changes no
+     * replicated state. Needs feature level 3.
+     */
+    record Wake(int database) implements Section {}
+
+    /**
      * Sets the offset between group time and the agreed wall clock.
      *
      * @param aheadMillis how far group time is ahead

@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
  */
 public final class AccessClock {
     private volatile int seconds;
+    private volatile long millis;
     private volatile short stamp = AccessStamps.stamp(0);
     private volatile Policies policies = new Policies(_ -> EvictionPolicy.NOEVICTION);
     private volatile ReplicaReads replicaReads = new ReplicaReads();
@@ -53,6 +54,7 @@ public final class AccessClock {
     /** Takes over another clock's time, policies and recorded reads. */
     public void copyFrom(AccessClock other) {
         seconds(other.seconds);
+        millis = other.millis;
 
         policies = other.policies;
         replicaReads = other.replicaReads;
@@ -61,6 +63,15 @@ public final class AccessClock {
     /** The same object for the replica's whole lifetime, even across snapshot installs. */
     public ReplicaReads replicaReads() {
         return replicaReads;
+    }
+
+    /** Sets the time by which whole databases count as idle, on a clock that all groups of the node share. */
+    public void millis(long now) {
+        millis = now;
+    }
+
+    public long millis() {
+        return millis;
     }
 
     public int seconds() {

@@ -2,12 +2,15 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DueHeap;
 import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Removes expired keys and hash fields when a log entry says so; until then {@link NumberedView} only hides them.
@@ -15,14 +18,17 @@ import java.util.Objects;
  * <p>The order is the same on every replica: by database, numbered database, expiry time and key. A database is
  * skipped during an import, and while all its keys are moving to or from another group.
  */
-final class ActiveExpiry {
+public final class ActiveExpiry {
+    /** Examining this many sleeping databases takes about 20 microseconds. */
+    private static final int SLEEPERS_SLICE = 512;
+
     private final GroupKeys group;
 
     ActiveExpiry(GroupKeys group) {
         this.group = group;
     }
 
-    /** When the next key or field is due; {@link KeyspaceView#NEVER} if none is. */
+    /** When the next resident key or field is due; {@link KeyspaceView#NEVER} if none is. */
     long nextDueMillis() {
         return group.databases().expiring.earliest(database -> heldUntilMillis(database.id));
     }
@@ -34,35 +40,92 @@ final class ActiveExpiry {
                 : group.auxiliary().importProgress(database).untilMillis();
     }
 
-    /** Removes expired keys and then expired fields, at most {@code limit} in total; returns how many it removed. */
-    int run(long nowMillis, int limit) {
-        int removed = 0;
-        int removedKeys = 0;
-        group.effects().beginWithoutWriter();
-        List<Integer> due = new ArrayList<>();
-        group.databases().expiring.forEachDue(nowMillis, database -> due.add(database.id));
-        Collections.sort(due);
-        for (int database : due) {
-            if (group.auxiliary().importProgress(database).isActive(nowMillis) || isServedElsewhere(database)) {
-                continue;
-            }
-            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
-                if (!group.has(database, number)) {
-                    continue;
-                }
-                NumberedKeys keys = group.at(database, number);
-                while (keys.expiries.firstExpiry() <= nowMillis && removed < limit) {
-                    Bytes key = Slot.key(Objects.requireNonNull(keys.expiries.first()));
-                    group.remove(database, number, key, nowMillis, KeyEvent.EXPIRED);
-                    removedKeys++;
-                    removed++;
-                }
-                while (keys.fieldExpiries.firstExpiry() <= nowMillis && removed < limit) {
-                    removed += expireFields(database, number, keys, nowMillis, limit - removed);
-                }
+    /** The resident databases that have expired keys or fields, in ascending order; at most {@code countMax}. */
+    public List<Integer> dueDatabases(long nowMillis, int countMax) {
+        List<DatabaseKeys> due = new ArrayList<>();
+        group.databases().expiring.forEachDue(nowMillis, due::add);
+        // Those that have waited longest come first, so that none is starved.
+        return due.stream()
+                .filter(database -> isDue(database.id, nowMillis))
+                .sorted(Comparator.comparingLong(DatabaseKeys::dueMillis))
+                .limit(countMax)
+                .map(database -> database.id)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Visits the next slice of the sleeping databases that have expired keys or fields, each with its earliest expiry.
+     *
+     * @param from 0 to start a round, or the result of the previous call
+     * @return 0 at the end of the round
+     */
+    public int forEachDueSleeper(int from, long nowMillis, ObjLongConsumer<Integer> action) {
+        DueHeap<DatabaseKeys> sleepers = group.residency().expiring;
+        if (sleepers.size() == 0 || sleepers.at(0).dueMillis() > nowMillis) {
+            return 0;
+        }
+        int to = Math.min(from + SLEEPERS_SLICE, sleepers.size());
+        for (int position = from; position < to; position++) {
+            DatabaseKeys database = sleepers.at(position);
+            if (isDue(database.id, nowMillis)) {
+                action.accept(database.id, database.dueMillis());
             }
         }
-        group.countExpired(removedKeys, 0);
+        return to < sleepers.size() ? to : 0;
+    }
+
+    /** Whether a database, asleep or not, has keys or fields that an entry of this time would remove. */
+    public boolean isDue(int database, long nowMillis) {
+        DatabaseKeys keys = group.databases().find(database);
+        return keys != null
+                && keys.dueMillis() <= nowMillis
+                && !group.auxiliary().importProgress(database).isActive(nowMillis)
+                && !isServedElsewhere(database);
+    }
+
+    /** Like {@link #run(long, int, List)} for all databases, which wakes every sleeping one that is due. */
+    int run(long nowMillis, int limit) {
+        List<Integer> due = new ArrayList<>();
+        group.databases().expiring.forEachDue(nowMillis, database -> due.add(database.id));
+        group.residency().expiring.forEachDue(nowMillis, database -> due.add(database.id));
+        Collections.sort(due);
+        return run(nowMillis, limit, due);
+    }
+
+    /**
+     * Removes expired keys and then expired fields of these databases, at most {@code limit} in total; returns how many
+     * it removed. Only a log entry may call this.
+     */
+    public int run(long nowMillis, int limit, List<Integer> databases) {
+        int removed = 0;
+        group.effects().beginWithoutWriter();
+        for (int database : databases) {
+            if (removed < limit && isDue(database, nowMillis)) {
+                group.residency().enter(database, true);
+                for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+                    removed += expire(database, number, nowMillis, limit - removed);
+                }
+                group.residency().leave();
+            }
+        }
+        return removed;
+    }
+
+    private int expire(int database, int number, long nowMillis, int limit) {
+        NumberedKeys keys = group.at(database, number);
+        int removed = 0;
+        while (keys.expiries.firstExpiry() <= nowMillis && removed < limit) {
+            Bytes key = Slot.key(Objects.requireNonNull(keys.expiries.first()));
+            group.remove(database, number, key, nowMillis, KeyEvent.EXPIRED);
+            removed++;
+        }
+        if (removed > 0) {
+            group.countExpired(removed, 0);
+        }
+        while (keys.fieldExpiries.firstExpiry() <= nowMillis && removed < limit) {
+            removed += expireFields(database, number, keys, nowMillis, limit - removed);
+        }
         return removed;
     }
 

@@ -2,13 +2,14 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.DueHeap;
+import io.meridian.engine.database.SleepingKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one database in a group, with sums that follow every change. It is due at its earliest expiry. */
 final class DatabaseKeys extends DueHeap.Item {
     final int id;
 
-    /** By number; null for a numbered database without a table. */
+    /** By number; null for a numbered database without a table, and for all while the database is asleep. */
     final @Nullable NumberedKeys[] numbered = new @Nullable NumberedKeys[GroupKeys.NUMBERS];
 
     private final Databases all;
@@ -16,22 +17,67 @@ final class DatabaseKeys extends DueHeap.Item {
     /** The number of keys, including expired ones. */
     long size;
 
-    /** The heap bytes of the keys and values. */
+    /** The heap bytes of the keys and values, whether or not they are in memory. */
     long bytes;
 
-    /** The position in the list of {@link Databases}. */
+    // The remaining fields differ between replicas.
+
+    /** The position among the resident databases. */
     int listedAt;
+
+    /** Set while the database is asleep. */
+    volatile @Nullable SleepingKeys stub;
+
+    /** The file that holds exactly these keys: set while the database is asleep, and afterwards until it changes. */
+    volatile @Nullable SleepingKeys file;
+
+    /** Increases before or with every change of the keys, and when they leave memory. */
+    long changes;
+
+    /** When a command last used the keys, by the node's clock. Readers write it concurrently. */
+    long usedMillis;
+
+    /** Whether the keys have come from another group, and no command has used them since. */
+    boolean isUnused;
+
+    /** The size up to which the database may sleep; 0 if it may not. */
+    long sleepBytesMax;
+
+    /** {@link #bytes} if the database is resident and may sleep; otherwise 0. */
+    long sleepableBytes;
 
     DatabaseKeys(int id, Databases all) {
         this.id = id;
         this.all = all;
     }
 
+    void use(long nowMillis) {
+        // Write only on change, so that the cache line stays shared between CPUs.
+        if (usedMillis != nowMillis) {
+            usedMillis = nowMillis;
+            isUnused = false;
+        }
+    }
+
+    /** Records that the keys no longer equal those in any file. */
+    void markChanged() {
+        changes++;
+        SleepingKeys outdated = file;
+        if (outdated != null) {
+            file = null;
+            all.residency.released(outdated, false);
+        }
+    }
+
     /** Accounts for a change of the keys. */
     void count(long moreKeys, long moreBytes) {
+        markChanged();
         size += moreKeys;
         bytes += moreBytes;
         all.count(moreKeys, moreBytes);
+        if (sleepBytesMax > 0) {
+            all.residency.recount(this);
+        }
     }
 
     /** Records that the earliest expiry of a numbered database has changed. */

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.DueHeap;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +23,23 @@ public final class Databases {
 
     final DatabaseMap<DatabaseKeys> byId = new DatabaseMap<>();
 
-    /** The databases in which a key or a hash field has an expiry. */
+    /** The resident databases in which a key or a hash field has an expiry. */
     final DueHeap<DatabaseKeys> expiring = new DueHeap<>();
 
-    // In no particular order, which differs between replicas.
-    private final List<DatabaseKeys> resident = new ArrayList<>();
+    /** In no particular order, which differs between replicas. */
+    final List<DatabaseKeys> resident = new ArrayList<>();
+
+    final Residency residency;
+    private final GroupKeys.Common common;
+    private final OutboundKeys.Tracker outbound;
     private final MemoryAccount memory;
     private long size;
 
-    Databases(MemoryAccount memory) {
+    Databases(GroupKeys group, GroupKeys.Common common, MemoryAccount memory) {
+        this.common = common;
         this.memory = memory;
+        this.outbound = group.outboundKeys();
+        this.residency = new Residency(group, this, common.hash());
     }
 
     @Nullable
@@ -42,20 +52,119 @@ public final class Databases {
         if (database == null) {
             database = new DatabaseKeys(id, this);
             byId.put(id, database);
-            database.listedAt = resident.size();
-            resident.add(database);
+            database.usedMillis = common.useClock().millis();
+            list(database);
+            residency.review(database);
         }
         return database;
     }
 
-    /** Forgets a database that has no table left. */
-    void remove(DatabaseKeys database) {
-        var _ = byId.remove(database.id);
+    void list(DatabaseKeys database) {
+        database.listedAt = resident.size();
+        resident.add(database);
+    }
+
+    void unlist(DatabaseKeys database) {
         DatabaseKeys last = resident.removeLast();
         if (last != database) {
             last.listedAt = database.listedAt;
             resident.set(last.listedAt, last);
         }
+    }
+
+    /** Gives a numbered database an empty table. */
+    NumberedKeys addTable(DatabaseKeys owner, int number) {
+        NumberedKeys keys = new NumberedKeys(common, owner);
+        set(owner, number, keys);
+        return keys;
+    }
+
+    void set(DatabaseKeys owner, int number, NumberedKeys keys) {
+        owner.numbered[number] = keys;
+        outbound.attach(owner.id, number, keys);
+    }
+
+    /** Installs a table from a snapshot. */
+    void load(KeysLoader.Table loaded) {
+        DatabaseKeys owner = findOrAdd(loaded.database());
+        if (owner.stub != null || owner.numbered[loaded.number()] != null) {
+            throw new CorruptBytesException("keys of " + owner.id + "/" + loaded.number() + " appear twice");
+        }
+        install(owner, loaded);
+        owner.count(loaded.keys().size(), loaded.bytes());
+        owner.reschedule();
+    }
+
+    /** Installs a loaded table without counting its keys. */
+    void install(DatabaseKeys owner, KeysLoader.Table loaded) {
+        set(
+                owner,
+                loaded.number(),
+                new NumberedKeys(
+                        loaded.keys(), loaded.expiries(), loaded.fieldExpiries(), common, owner, loaded.bytes()));
+    }
+
+    /** Removes a numbered database's table without uncounting its keys. A running snapshot takes it over. */
+    void detach(DatabaseKeys owner, int number) {
+        NumberedKeys keys = owner.numbered[number];
+        if (keys != null && keys.part != null) {
+            keys.part.flushed(keys.memoryBytes());
+        }
+        owner.numbered[number] = null;
+    }
+
+    /** Removes all keys of a numbered database of a resident database. */
+    void drop(DatabaseKeys owner, int number) {
+        NumberedKeys keys = owner.numbered[number];
+        if (keys != null) {
+            owner.count(-keys.table.size(), -keys.memoryBytes());
+            detach(owner, number);
+            owner.reschedule();
+            if (owner.hasNoTable()) {
+                var _ = byId.remove(owner.id);
+                unlist(owner);
+            }
+        }
+    }
+
+    /** Removes all keys of a database, without waking it. */
+    void dropAll(int id) {
+        DatabaseKeys owner = byId.get(id);
+        if (owner == null) {
+            return;
+        }
+        residency.discardFile(owner);
+        if (owner.stub != null) {
+            count(-owner.size, -owner.bytes);
+            var _ = byId.remove(id);
+        }
+        for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+            drop(owner, number);
+        }
+    }
+
+    /** Starts a point-in-time snapshot of the databases whose ids match; no other snapshot may be running. */
+    KeysSnapshot beginSnapshot(IntPredicate isWanted) {
+        List<SnapshotPart> parts = new ArrayList<>();
+        List<SleepingKeys> sleepers = new ArrayList<>();
+        KeysSnapshot.RetainedBytes kept = new KeysSnapshot.RetainedBytes();
+        byId.forEach((database, id) -> {
+            if (!isWanted.test(id)) {
+                return;
+            }
+            SleepingKeys stub = database.stub;
+            if (stub != null) {
+                sleepers.add(stub);
+            }
+            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+                NumberedKeys keys = database.numbered[number];
+                if (keys != null && keys.table.size() > 0) {
+                    keys.part = new SnapshotPart(id, number, keys, kept);
+                    parts.add(keys.part);
+                }
+            }
+        });
+        return new KeysSnapshot(parts, sleepers, kept);
     }
 
     void count(long moreKeys, long moreBytes) {

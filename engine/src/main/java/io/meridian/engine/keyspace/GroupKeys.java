@@ -5,13 +5,13 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
+import io.meridian.engine.keyspace.NumberedKeys.InPlaceChanges;
 import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
@@ -21,7 +21,6 @@ import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -54,8 +53,8 @@ public final class GroupKeys {
     private final NumberedKeys empty;
     private final AuxiliaryState auxiliary = new AuxiliaryState(memory, budget::reserve, effects);
     private final KeyOwnerships ownerships = auxiliary.ownerships();
-    private final OutboundKeysTracker outboundKeys = new OutboundKeysTracker(this);
-    private final Databases databases = new Databases(memory);
+    private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
+    private final Databases databases;
     private long version;
     private long aheadMillis;
     private int featureLevel;
@@ -75,6 +74,7 @@ public final class GroupKeys {
     public GroupKeys(long seed) {
         this.hash = SipHash.seeded(seed);
         this.common = new Common(hash, removals, useClock, inPlace);
+        this.databases = new Databases(this, common, memory);
         this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases));
     }
 
@@ -143,6 +143,7 @@ public final class GroupKeys {
     }
 
     private <T> T prepareAmongReaders(Supplier<T> work) {
+        residency().wakeCurrent();
         // A client may now WATCH a key that this command is about to create. It must record a version from before the
         // command, or EXEC would miss the change.
         version--;
@@ -163,6 +164,7 @@ public final class GroupKeys {
         effects.takeOver(earlier.effects);
         useClock.copyFrom(earlier.useClock);
         removalCounts = earlier.removalCounts;
+        residency().host(earlier.residency().host());
         earlier.outboundKeys.fail("this node's replica installed a snapshot");
     }
 
@@ -172,7 +174,7 @@ public final class GroupKeys {
     }
 
     /** Tracks the keys that this node is copying to another group. */
-    public OutboundKeysTracker outboundKeys() {
+    public OutboundKeys.Tracker outboundKeys() {
         return outboundKeys;
     }
 
@@ -269,6 +271,10 @@ public final class GroupKeys {
         return keys == null ? 0 : keys.bytes;
     }
 
+    public Residency residency() {
+        return databases.residency;
+    }
+
     public Databases databases() {
         return databases;
     }
@@ -326,6 +332,7 @@ public final class GroupKeys {
         boolean keepAll = removals.flushedAt(database, number) > chosenAt || blocksEviction(database, nowMillis);
         int removed = 0;
         effects.beginWithoutWriter();
+        residency().enter(database, true);
         for (Bytes key : keys) {
             Object slot = at(database, number).find(key);
             if (slot != null && (keepAll || Slot.version(slot) > chosenAt)) {
@@ -334,6 +341,7 @@ public final class GroupKeys {
                 removed += remove(database, number, key, nowMillis, KeyEvent.EVICTED) ? 1 : 0;
             }
         }
+        residency().leave();
         removalCounts = removalCounts.withEvicted(removed);
         return removed;
     }
@@ -375,7 +383,7 @@ public final class GroupKeys {
         return databases.size();
     }
 
-    /** When the next key or hash field is due for active expiry; {@link KeyspaceView#NEVER} if none is. */
+    /** When the next resident key or hash field is due for active expiry; {@link KeyspaceView#NEVER} if none is. */
     public long earliestExpiry() {
         return activeExpiry.nextDueMillis();
     }
@@ -383,6 +391,10 @@ public final class GroupKeys {
     /** Removes at most {@code limit} expired keys and hash fields, and returns how many it removed. */
     public int expireUpTo(long nowMillis, int limit) {
         return activeExpiry.run(nowMillis, limit);
+    }
+
+    public ActiveExpiry activeExpiry() {
+        return activeExpiry;
     }
 
     long nextVersion() {
@@ -404,54 +416,56 @@ public final class GroupKeys {
 
     /** Like {@link #beginSnapshot()}, for the databases whose ids match. */
     public KeysSnapshot beginSnapshot(IntPredicate isWanted) {
-        List<SnapshotPart> parts = new ArrayList<>();
-        KeysSnapshot.RetainedBytes kept = new KeysSnapshot.RetainedBytes();
-        databases.byId.forEach((database, id) -> {
-            for (int number = 0; number < NUMBERS && isWanted.test(id); number++) {
-                NumberedKeys keys = database.numbered[number];
-                if (keys != null && keys.table.size() > 0) {
-                    keys.part = new SnapshotPart(id, number, keys, kept);
-                    parts.add(keys.part);
-                }
-            }
-        });
-        return new KeysSnapshot(parts, kept);
+        return databases.beginSnapshot(isWanted);
     }
 
     /** Starts loading a snapshot's keys; call after {@link #readFrom}. */
     public KeysLoader beginLoading(ValueTypes types) {
-        return new KeysLoader(this, hash, types);
+        return new KeysLoader(hash, types, version, databases::load);
     }
 
-    /** Installs the loaded keys of a numbered database. */
-    void load(int database, int number, KeyTable table, ExpiryIndex expiries, ExpiryIndex fieldExpiries, long bytes) {
-        if (at(database, number) != empty) {
-            throw new CorruptBytesException("keys of " + database + "/" + number + " appear twice");
-        }
-        DatabaseKeys owner = databases.findOrAdd(database);
-        set(owner, number, new NumberedKeys(table, expiries, fieldExpiries, common, owner, bytes));
-        owner.reschedule();
-    }
-
-    /** Whether a numbered database has its own table, as opposed to the shared empty one. */
+    /** Whether a numbered database has its own table in memory. */
     boolean has(int database, int number) {
-        return at(database, number) != empty;
+        return inMemory(database, number) != empty;
     }
 
-    NumberedKeys at(int database, int number) {
+    /** A numbered database's table, or the empty one while it sleeps; only for work that may be skipped. */
+    NumberedKeys inMemory(int database, int number) {
         DatabaseKeys owner = databases.find(database);
         NumberedKeys keys = owner == null ? null : owner.numbered[number];
         return keys == null ? empty : keys;
     }
 
-    NumberedKeys atToChange(int database, int number) {
-        NumberedKeys keys = at(database, number);
-        if (keys == empty) {
-            DatabaseKeys owner = databases.findOrAdd(database);
-            keys = new NumberedKeys(common, owner);
-            set(owner, number, keys);
+    /** A numbered database's table. If it sleeps, the step of an entry wakes it, and any other caller fails. */
+    NumberedKeys at(int database, int number) {
+        NumberedKeys keys = inMemory(database, number);
+        if (keys != empty || residency().stubOf(database) == null) {
+            return keys;
         }
-        return keys;
+        residency().wakeInPlace(database);
+        return inMemory(database, number);
+    }
+
+    /** Like {@link #at}, and counts as a use of the database; null for a query that finds it asleep. */
+    @Nullable
+    NumberedKeys atToUse(int database, int number) {
+        DatabaseKeys owner = databases.find(database);
+        if (owner == null) {
+            return empty;
+        }
+        owner.use(useClock.millis());
+        NumberedKeys keys = owner.numbered[number];
+        if (keys != null) {
+            return keys;
+        }
+        return owner.stub != null && !residency().isApplying(database) ? null : at(database, number);
+    }
+
+    NumberedKeys atToChange(int database, int number) {
+        NumberedKeys keys = atToUse(database, number);
+        return keys == empty
+                ? databases.addTable(databases.findOrAdd(database), number)
+                : keys == null ? at(database, number) : keys;
     }
 
     void clear(int database, int number) {
@@ -464,26 +478,14 @@ public final class GroupKeys {
 
     /** Removes all keys of a numbered database without any notification. */
     void drop(int database, int number) {
-        NumberedKeys keys = at(database, number);
-        if (keys != empty) {
-            DatabaseKeys owner = databases.findOrAdd(database);
-            owner.count(-keys.table.size(), -keys.memoryBytes());
-            if (keys.part != null) {
-                keys.part.flushed(keys.memoryBytes());
-            }
-            owner.numbered[number] = null;
-            owner.reschedule();
-            if (owner.hasNoTable()) {
-                databases.remove(owner);
-            }
+        if (at(database, number) != empty) {
+            databases.drop(databases.findOrAdd(database), number);
         }
     }
 
     /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
     public void dropDatabase(int database) {
-        for (int number = 0; number < NUMBERS; number++) {
-            drop(database, number);
-        }
+        databases.dropAll(database);
         removals.forgetFlushed(database);
         ownerships.remove(database);
         outboundKeys.onFlush(database);
@@ -495,8 +497,9 @@ public final class GroupKeys {
         recordFlush(database, other);
         NumberedKeys first = atToChange(database, one);
         DatabaseKeys owner = databases.findOrAdd(database);
-        set(owner, one, atToChange(database, other));
-        set(owner, other, first);
+        owner.markChanged();
+        databases.set(owner, one, atToChange(database, other));
+        databases.set(owner, other, first);
     }
 
     private void recordFlush(int database, int number) {
@@ -544,10 +547,5 @@ public final class GroupKeys {
             throw new CommandException("ERR DB index is out of range");
         }
         return number;
-    }
-
-    private void set(DatabaseKeys owner, int number, NumberedKeys keys) {
-        owner.numbered[number] = keys;
-        outboundKeys.attach(owner.id, number, keys);
     }
 }

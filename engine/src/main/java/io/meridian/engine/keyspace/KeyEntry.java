@@ -6,7 +6,7 @@ import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 
 /** A key whose value is a separate object. The applier changes it in place under the group's exclusive lock. */
-sealed class KeyEntry permits FieldExpiryEntry {
+sealed class KeyEntry {
     // The version of a tombstone; real keys have versions above 0.
     private static final long ABSENT = -1;
 
@@ -40,5 +40,20 @@ sealed class KeyEntry permits FieldExpiryEntry {
     /** A copy that later changes to this entry or its value do not affect. */
     KeyEntry frozen() {
         return new KeyEntry(key, value.frozen(), expiry, version);
+    }
+
+    /** An entry whose value has, or once had, fields with an expiry; it caches their times for the field expiry index. */
+    static final class FieldExpiryEntry extends KeyEntry {
+        /** When the next field expires; must not change while this entry is in the index. */
+        long nextFieldExpiry;
+
+        /** When the last field expires, which leaves the value empty. */
+        long lastFieldExpiry;
+
+        FieldExpiryEntry(KeyEntry entry) {
+            super(entry.key, entry.value, entry.expiry, entry.version);
+            this.nextFieldExpiry = entry.value.nextFieldExpiry();
+            this.lastFieldExpiry = entry.value.lastFieldExpiry();
+        }
     }
 }

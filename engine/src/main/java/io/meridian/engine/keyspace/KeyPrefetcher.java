@@ -33,7 +33,7 @@ public final class KeyPrefetcher {
 
     /** Whether a numbered database is large enough for prefetching to pay off. */
     public boolean isWorthwhile(int database, int number) {
-        return isWorthwhile(keys.at(database, number));
+        return isWorthwhile(keys.inMemory(database, number));
     }
 
     static boolean isWorthwhile(NumberedKeys held) {
@@ -42,7 +42,7 @@ public final class KeyPrefetcher {
 
     /** Adds a key; at most {@link #COUNT} per round. */
     public void add(int database, int number, Bytes key) {
-        KeyTable table = keys.at(database, number).table;
+        KeyTable table = keys.inMemory(database, number).table;
         int tag = table.tagOf(key);
         tags[count] = tag;
         segments[count++] = table.segmentOf(tag);

@@ -9,6 +9,7 @@ import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * blocks in their original order. After a CorruptBytesException the keyspace is unusable.
  */
 public final class KeysLoader {
-    private final GroupKeys keys;
+    private final Consumer<Table> into;
     private final SipHash hash;
     private final ValueTypes types;
     private final long version;
@@ -53,6 +54,19 @@ public final class KeysLoader {
             return bytes;
         }
 
+        public int database() {
+            return database;
+        }
+
+        /** Visits the keys, except those that had expired by {@code nowMillis}. */
+        public void visit(long nowMillis, KeysSnapshot.Visitor visitor) {
+            for (Object slot : slots) {
+                if (Slot.effectiveExpiry(slot) > nowMillis) {
+                    visitor.visit(number, Slot.key(slot), Slot.value(slot), Slot.expiry(slot));
+                }
+            }
+        }
+
         /** The number of keys in the block. */
         public int count() {
             return slots.length;
@@ -64,7 +78,7 @@ public final class KeysLoader {
         final int database;
         final int number;
         final long size;
-        final KeyTableBuilder table;
+        final KeyTable.Builder table;
         final Queue<ExpiryIndex.Run> expiries = new ArrayDeque<>();
         final Queue<ExpiryIndex.Run> fieldExpiries = new ArrayDeque<>();
         long nextTag;
@@ -74,15 +88,20 @@ public final class KeysLoader {
             this.database = first.database;
             this.number = first.number;
             this.size = first.size;
-            this.table = new KeyTableBuilder(hash, size);
+            this.table = new KeyTable.Builder(hash, size);
         }
     }
 
-    KeysLoader(GroupKeys keys, SipHash hash, ValueTypes types) {
-        this.keys = keys;
+    /** The loaded keys of one numbered database. */
+    record Table(
+            int database, int number, KeyTable keys, ExpiryIndex expiries, ExpiryIndex fieldExpiries, long bytes) {}
+
+    /** @param version the highest version that a key may have */
+    KeysLoader(SipHash hash, ValueTypes types, long version, Consumer<Table> into) {
+        this.into = into;
         this.types = types;
         this.hash = hash;
-        this.version = keys.version();
+        this.version = version;
     }
 
     /** Decodes a block. It uses no mutable state, so any thread may call it. */
@@ -198,12 +217,12 @@ public final class KeysLoader {
             throw new CorruptBytesException(
                     numbered.table.size() + " keys loaded, but the declared total is " + numbered.size);
         }
-        keys.load(
+        into.accept(new Table(
                 numbered.database,
                 numbered.number,
                 numbered.table.build(),
                 new ExpiryIndex(Slot::expiry, numbered.expiries),
                 new ExpiryIndex(Slot::nextFieldExpiry, numbered.fieldExpiries),
-                numbered.bytes);
+                numbered.bytes));
     }
 }

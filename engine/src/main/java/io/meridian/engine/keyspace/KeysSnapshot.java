@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ public final class KeysSnapshot {
     static final int ENTRY = 1;
 
     private final List<SnapshotPart> parts;
+    private final List<SleepingKeys> sleepers;
     private final long keyCount;
     private final List<Object> taken = new ArrayList<>();
     private int current;
@@ -34,13 +36,19 @@ public final class KeysSnapshot {
         }
     }
 
-    KeysSnapshot(List<SnapshotPart> parts, RetainedBytes retained) {
+    KeysSnapshot(List<SnapshotPart> parts, List<SleepingKeys> sleepers, RetainedBytes retained) {
+        this.sleepers = sleepers;
         this.parts = parts;
         this.keyCount = parts.stream().mapToLong(part -> part.size).sum();
         this.retained = retained;
     }
 
-    /** The number of keys at the start of the snapshot. */
+    /** The databases that were asleep at the start, in ascending order of id. {@link #take} omits their keys. */
+    public List<SleepingKeys> sleepers() {
+        return sleepers;
+    }
+
+    /** The number of keys in memory at the start of the snapshot. */
     public long keyCount() {
         return keyCount;
     }

@@ -79,8 +79,11 @@ public final class MoveSteps {
         }
         int number = (int) (now.sweptTo() >>> Integer.SIZE);
         long tag = Integer.toUnsignedLong((int) now.sweptTo());
-        while (number < GroupKeys.NUMBERS
-                && (!now.servesAny() || keys.at(database, number).table.size() == 0)) {
+        if (!now.servesAny()) {
+            keys.databases().dropAll(database);
+            number = GroupKeys.NUMBERS;
+        }
+        while (number < GroupKeys.NUMBERS && keys.at(database, number).table.size() == 0) {
             keys.drop(database, number++);
             tag = 0;
         }
@@ -138,6 +141,7 @@ public final class MoveSteps {
     public KeyOwnership startServing(long revision, Layout next) {
         KeyOwnership now = at(revision, Stage.ARRIVING);
         keys.effects().usersChanged(database);
+        keys.residency().arrived(database);
         return put(now.at(Stage.SETTLED, next, next));
     }
 

@@ -4,6 +4,8 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
+import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
+import java.util.Arrays;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ final class NumberedKeys {
      *
      * @param expiries the slots with a key expiry
      * @param fieldExpiries the slots with field expiries
-     * @param owner the database, which counts the keys from now on
+     * @param owner the database, which counts later changes
      * @param bytes the heap bytes of all slots
      */
     NumberedKeys(
@@ -61,7 +63,7 @@ final class NumberedKeys {
         this.owner = owner;
         this.inPlace = common.inPlace();
         this.firstExpiry = Math.min(expiries.firstExpiry(), fieldExpiries.firstExpiry());
-        count(table.size(), bytes);
+        this.bytes = bytes;
     }
 
     /** When the next key or hash field expires; {@link KeyspaceView#NEVER} if none does. */
@@ -159,6 +161,7 @@ final class NumberedKeys {
 
     /** Prepares an entry for an in-place change: saves it for a running snapshot, and records its size. */
     void beforeChange(Bytes key, KeyEntry entry) {
+        owner.markChanged();
         if (part != null || outbound != null) {
             save(table.tagOf(key), key);
         }
@@ -247,5 +250,46 @@ final class NumberedKeys {
             taken += visitor.applyAsLong(cursor.slot());
         }
         return KeyTable.TAG_END;
+    }
+
+    /** Remembers the size of each entry that the running mutation changes in place, to account for its growth. */
+    static final class InPlaceChanges {
+
+        // The entries that the running mutation may change in place, each with its last accounted size.
+        private @Nullable KeyEntry[] open = new @Nullable KeyEntry[4];
+        private long[] openBytes = new long[4];
+        private int openCount;
+
+        /** Forgets the entries of the previous mutation. */
+        void beginMutation() {
+            if (openCount > 0) {
+                Arrays.fill(open, 0, openCount, null);
+                openCount = 0;
+            }
+        }
+
+        /** Records an entry's size before its value is changed in place. */
+        void beforeChange(KeyEntry entry) {
+            if (openCount == open.length) {
+                open = Arrays.copyOf(open, openCount * 2);
+                openBytes = Arrays.copyOf(openBytes, openCount * 2);
+            }
+            open[openCount] = entry;
+            openBytes[openCount] = Slot.memoryBytes(entry);
+            openCount++;
+        }
+
+        /** How many bytes an entry has grown since it was last recorded; negative if it has shrunk. */
+        long growth(KeyEntry entry) {
+            // Search newest first, because a command changes one value at a time.
+            for (int i = openCount - 1; i >= 0; i--) {
+                if (open[i] == entry) {
+                    long before = openBytes[i];
+                    openBytes[i] = Slot.memoryBytes(entry);
+                    return openBytes[i] - before;
+                }
+            }
+            throw new IllegalStateException("a value was changed in place without findToChange");
+        }
     }
 }

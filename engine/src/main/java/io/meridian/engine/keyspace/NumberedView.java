@@ -8,6 +8,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
@@ -21,6 +22,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private @Nullable ReadContext seedFrom;
     private final NumberedView root;
     private boolean sawUnconfirmedExpiry;
+    private boolean sawSleeper;
     private boolean mustBeShort;
     private long shortMax = GroupKeys.SHORT_WORK_MAX;
     private boolean exposesAccessStats;
@@ -168,7 +171,33 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         if (!keys.serves(database, key)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
-        return keys.at(database, number);
+        return awake();
+    }
+
+    private NumberedKeys awake() {
+        NumberedKeys held = keys.atToUse(database, number);
+        if (held == null) {
+            root.sawSleeper = true;
+            throw new CommandException(Errors.ASLEEP);
+        }
+        return held;
+    }
+
+    /**
+     * Whether this view or a sibling needed the keys of a sleeping database. The query's reply is then void, even if a
+     * script has caught the error.
+     */
+    public boolean sawSleeper() {
+        return root.sawSleeper;
+    }
+
+    /** Reads a counter without waking the database or counting as a use of it. */
+    private long counter(ToLongFunction<NumberedKeys> awake, ToLongFunction<SleepingKeys.Counts> asleep) {
+        requireAny();
+        SleepingKeys stub = keys.residency().stubOf(database);
+        return stub == null
+                ? awake.applyAsLong(keys.inMemory(database, number))
+                : asleep.applyAsLong(stub.countsOf(number));
     }
 
     @Override
@@ -283,7 +312,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public void prefetch(Iterator<Bytes> coming) {
-        if (KeyPrefetcher.isWorthwhile(keys.at(database, number))) {
+        if (KeyPrefetcher.isWorthwhile(keys.inMemory(database, number))) {
             KeyPrefetcher prefetcher = keys.prefetcher();
             for (int i = 0; i < KeyPrefetcher.COUNT && coming.hasNext(); i++) {
                 prefetcher.add(database, number, coming.next());
@@ -352,12 +381,12 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public long size() {
-        return held().table.size();
+        return counter(held -> held.table.size(), SleepingKeys.Counts::size);
     }
 
     @Override
     public long memoryBytes() {
-        return held().memoryBytes();
+        return counter(NumberedKeys::memoryBytes, SleepingKeys.Counts::bytes);
     }
 
     @Override
@@ -368,17 +397,18 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public long expiringSize() {
-        return held().expiries.size();
+        return counter(held -> held.expiries.size(), SleepingKeys.Counts::expiring);
     }
 
     @Override
     public long meanTtlMillis() {
-        return held().expiries.meanTtlMillis(nowMillis());
+        return Math.max(
+                0, counter(held -> held.expiries.meanTtlMillis(0), SleepingKeys.Counts::meanExpiry) - nowMillis());
     }
 
     @Override
     public long fieldExpiringSize() {
-        return held().fieldExpiries.size();
+        return counter(held -> held.fieldExpiries.size(), SleepingKeys.Counts::fieldExpiring);
     }
 
     @Override
@@ -455,7 +485,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     final NumberedKeys held() {
         requireAny();
-        return keys.at(database, number);
+        return awake();
     }
 
     /** The number of successful lookups in this view and its siblings. */

@@ -14,6 +14,9 @@ public interface ReaderGate {
     /** Announces the database of the next command or transaction. */
     default void beforeWrite(int database) {}
 
+    /** Wakes a sleeping database, if it can, while readers are admitted; called between two commands. */
+    default void wake(int database) {}
+
     /**
      * Admits readers of all databases but this one, until {@link #excludeOtherDatabases}. Nothing may change meanwhile.
      */

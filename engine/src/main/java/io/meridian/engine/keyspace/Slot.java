@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
 import io.meridian.engine.value.HeapBytes;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;

@@ -285,6 +285,11 @@ public final class Effects {
         }
     }
 
+    /** Whether any change in the database is wanted. */
+    public boolean wantsAnyEvent(int database) {
+        return interest.wantsAny(database);
+    }
+
     /** Whether every event in the database is wanted. */
     public boolean wantsAllEvents(int database) {
         return interest.wantsAny(database) && interest.wantsAll(database);

@@ -25,7 +25,7 @@ class KeyTableBuilderTest {
             keys.add(key);
             grown.add(grown.tagOf(key), slot(key));
         }
-        KeyTableBuilder builder = new KeyTableBuilder(HASH, size);
+        KeyTable.Builder builder = new KeyTable.Builder(HASH, size);
         for (KeyTable.Cursor walk = grown.cursorFrom(0); walk.advance(); ) {
             builder.add(walk.tag(), walk.slot());
         }

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.database;
+
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.Digest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The stub that stands in for the keys of a sleeping database: what a replica must know about them without their file.
+ *
+ * @param digest the sum that the keys add to a digest. It identifies their content, on every replica of the group
+ * @param firstExpiry when the first key or hash field expires; {@link Long#MAX_VALUE} if none does
+ * @param numbered the numbered databases that have keys, in ascending order
+ */
+public record SleepingKeys(int database, Digest digest, long firstExpiry, List<Counts> numbered) {
+    private static final Pattern FILE_NAME = Pattern.compile("db-[0-9]{1,9}-[0-9a-f]{32}");
+
+    public SleepingKeys {
+        numbered = List.copyOf(numbered);
+    }
+
+    /**
+     * The statistics of one numbered database.
+     *
+     * @param size the number of keys, including expired ones
+     * @param bytes the heap that they take when awake
+     * @param expiring how many of them have an expiry
+     * @param fieldExpiring how many of them have hash fields with an expiry
+     * @param meanExpiry the mean of the keys' expiry times
+     */
+    public record Counts(int number, long size, long bytes, long expiring, long fieldExpiring, long meanExpiry) {}
+
+    public Counts countsOf(int number) {
+        for (Counts counts : numbered) {
+            if (counts.number == number) {
+                return counts;
+            }
+        }
+        return new Counts(number, 0, 0, 0, 0, 0);
+    }
+
+    /** The number of keys, including expired ones. */
+    public long size() {
+        return numbered.stream().mapToLong(Counts::size).sum();
+    }
+
+    /** The heap bytes that the keys and values take when awake. */
+    public long bytes() {
+        return numbered.stream().mapToLong(Counts::bytes).sum();
+    }
+
+    /** The name of the file with these keys. Files of one group that have the same name hold the same keys. */
+    public String fileName() {
+        return "db-" + database + "-" + digest;
+    }
+
+    public static boolean isFileName(String name) {
+        return FILE_NAME.matcher(name).matches();
+    }
+
+    /**
+     * Appends the stub.
+     *
+     * <pre>
+     * stub   = database:varint digest:i64 i64 firstExpiry:i64 count:varint counts*
+     * counts = number:u8 size:varint bytes:varint expiring:varint fieldExpiring:varint meanExpiry:i64
+     * </pre>
+     */
+    public void writeTo(ByteWriter out) {
+        out.varint(database);
+        out.i64(digest.high());
+        out.i64(digest.low());
+        out.i64(firstExpiry);
+        out.varint(numbered.size());
+        for (Counts counts : numbered) {
+            out.u8(counts.number);
+            out.varint(counts.size);
+            out.varint(counts.bytes);
+            out.varint(counts.expiring);
+            out.varint(counts.fieldExpiring);
+            out.i64(counts.meanExpiry);
+        }
+    }
+
+    public static SleepingKeys readFrom(ByteReader in) {
+        long database = in.varint();
+        if (database < 0 || database >= DatabaseMap.IDS_MAX) {
+            throw new CorruptBytesException("no database has the id " + database);
+        }
+        Digest digest = new Digest(in.i64(), in.i64());
+        long firstExpiry = in.i64();
+        List<Counts> numbered = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            numbered.add(new Counts(in.u8(), in.varint(), in.varint(), in.varint(), in.varint(), in.i64()));
+        }
+        return new SleepingKeys((int) database, digest, firstExpiry, numbered);
+    }
+}
