@@ -25,6 +25,7 @@ import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.session.Transactions;
+import io.meridian.router.session.WakeWait;
 import io.meridian.router.session.Writes;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.tracking.TrackedKeys;
@@ -44,6 +45,7 @@ final class Dispatcher {
     private final ScriptCalls scripts;
     private final Counters counters;
     private final ClientPauses pauses;
+    private final WakeWait wake;
     private final Backpressure backpressure;
     private final ClientState clientState;
     private final CommandRecorder recorder;
@@ -58,7 +60,7 @@ final class Dispatcher {
     private final BlockingCommands blocked;
     private final LocalCommands localCommands;
     private final Transactions transactions;
-    // Whether the last offered command was postponed by CLIENT PAUSE, a quota or a move.
+    // Whether the last offered command was postponed by CLIENT PAUSE, a quota, a move or a sleeping database.
     private boolean isPostponed;
     // Whether CLIENT PAUSE holds the last offered command. As in Redis, the client then counts as blocked.
     private boolean isPaused;
@@ -67,7 +69,7 @@ final class Dispatcher {
     private long iteration = -1;
 
     /** The parts that may reject or postpone a command. */
-    record Gates(Login login, PipelineOrder order, ClientPauses pauses) {}
+    record Gates(Login login, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
 
     /** The parts that run commands. */
     record Runners(
@@ -93,6 +95,7 @@ final class Dispatcher {
         this.login = gates.login();
         this.order = gates.order();
         this.pauses = gates.pauses();
+        this.wake = gates.wake();
         this.reads = runners.reads();
         this.writes = runners.writes();
         this.blocked = runners.blocked();
@@ -145,6 +148,9 @@ final class Dispatcher {
                     routing.isPlain() ? Routing.Decision.ONE : routing.decide(command, args, transactions);
             if (decision == Routing.Decision.HELD || decision == Routing.Decision.LATER) {
                 return decision == Routing.Decision.HELD ? postpone() : backpressure.apply();
+            }
+            if (wake.mustWait(command)) {
+                return postpone();
             }
             if (tracking.tracksReads()) {
                 trackKeysOf(command, args);

@@ -9,6 +9,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Clients;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandCodec;
+import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.proto.ClientsRequest;
 import io.meridian.proto.Invalidation;
@@ -71,6 +73,15 @@ public final class NodeRequests implements NodeCalls.Handler {
                         : CompletableFuture.completedFuture(Reply.Int.of(processId));
             case READS -> {
                 readReports.receive(request.getReads());
+                yield CompletableFuture.completedFuture(Reply.OK);
+            }
+            case WAKE -> {
+                for (GroupView group : routeTable.views()) {
+                    if (group instanceof Replica own
+                            && own.group().equals(request.getWake().getGroup())) {
+                        own.sleepers().announceWrite(request.getWake().getDatabase());
+                    }
+                }
                 yield CompletableFuture.completedFuture(Reply.OK);
             }
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of node request");

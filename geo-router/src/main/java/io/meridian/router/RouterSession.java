@@ -37,6 +37,7 @@ import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
 import io.meridian.router.session.Transactions;
+import io.meridian.router.session.WakeWait;
 import io.meridian.router.session.Writes;
 import io.meridian.router.stats.Incident;
 import io.meridian.router.stats.SessionDiagnostics;
@@ -123,7 +124,11 @@ public final class RouterSession implements Session {
         LocalCommands localCommands = new LocalCommands(this, parts, order, writes, transactions, node.remotes());
         this.dispatcher = new Dispatcher(
                 parts,
-                new Dispatcher.Gates(login, order, sessions.rules().pauses()),
+                new Dispatcher.Gates(
+                        login,
+                        order,
+                        sessions.rules().pauses(),
+                        new WakeWait(parts, transactions, groups.peers()::call)),
                 new Dispatcher.Runners(reads, writes, blocked, localCommands, transactions));
 
         admit(frontend.allowsAnonymous() ? credentials.anonymous() : Optional.empty());

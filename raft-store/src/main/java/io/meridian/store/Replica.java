@@ -11,13 +11,13 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.ReplicaStatus;
-import io.meridian.store.common.ReplicaStatus.Role;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.disk.PeerDisks;
@@ -37,6 +37,8 @@ import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.LinearizableRead;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.DatabaseWalk;
 import io.meridian.store.state.DigestCoordinator;
@@ -44,11 +46,9 @@ import io.meridian.store.state.MoveSourceReplica;
 import io.meridian.store.state.ReplicaDigest;
 import io.meridian.store.time.GroupClock;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -94,12 +94,13 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
             ReplicaFolder folder,
             PeerDisks peerDisks,
             PeerMemory peerMemory,
+            SleepScheduler scheduler,
             LongSupplier wallMicros) {
         this.context = context;
         this.group = membership.group();
         this.tuning = context.tuning();
         this.folder = folder;
-        this.parts = new ReplicaParts(this, context, membership, folder, peerDisks, peerMemory, wallMicros);
+        this.parts = new ReplicaParts(this, context, membership, folder, peerDisks, peerMemory, scheduler, wallMicros);
         this.counters = parts.counters;
         this.freshness = parts.freshness;
         this.clock = parts.clock;
@@ -179,7 +180,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** This replica as the source of a move. */
     public MoveSourceReplica moveSource() {
-        return new MoveSourceReplica(state, parts.evictions::freeBytes);
+        return new MoveSourceReplica(state, parts.evictions::freeBytes, parts.gate);
     }
 
     @Override
@@ -243,22 +244,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     /** The status of the replica and its group. Briefly takes a JRaft lock, so do not call it per request. */
     @Override
     public ReplicaStatus status() {
-        long staleness = stalenessMillis();
-        // Read before the commit index, so that the commit index cannot be the lower one.
-        long applied = appliedIndex();
-        return new ReplicaStatus(
-                group(),
-                isLeader() ? Role.LEADER : raft.configuration().shouldVote() ? Role.FOLLOWER : Role.LEARNER,
-                leader(),
-                isServing(),
-                applied,
-                Math.max(raft.committedIndex(), applied),
-                staleness == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(staleness),
-                clock.wallAheadMillis(),
-                featureLevel(),
-                Optional.ofNullable(state.failure()),
-                degradation(),
-                isReadable() ? offline.stalenessMillis() : OptionalLong.empty());
+        return parts.statusOf(this);
     }
 
     @Override
@@ -394,7 +380,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     @Override
     public void submit(CommandBatch batch, CommandBatch.Completion completion) {
-        batcher.submit(batch, completion, members.refusal(batch.epoch()));
+        parts.gate.submit(batch, completion);
     }
 
     /** The bytes of admitted batches that have not completed. */
@@ -402,7 +388,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return batcher.waitingBytes();
     }
 
-    /** The heap bytes of the replica's keys and values, as of the last applied entry. */
+    /** The heap bytes of the replica's resident keys and values, as of the last applied entry. */
     @Override
     public long memoryBytes() {
         return state.memoryBytes();
@@ -413,11 +399,18 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return state.removalCounts().evictedKeys();
     }
 
-    /** The members and memory use of each replica's group. */
-    static List<PeerMemory.ReplicaMemory> memoryOf(Collection<Replica> replicas) {
-        return replicas.stream()
-                .map(replica -> new PeerMemory.ReplicaMemory(replica.membership(), replica.memoryBytes()))
-                .toList();
+    @Override
+    public Sleepers sleepers() {
+        return parts.gate;
+    }
+
+    /** Puts this replica's databases to sleep, and wakes them. */
+    public ReplicaSleep sleep() {
+        return parts.sleep;
+    }
+
+    ReplicaParts parts() {
+        return parts;
     }
 
     AppliedState state() {
@@ -509,6 +502,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     void close() {
         transferLeadershipBeforeShutdown();
         isClosed = true;
+        parts.sleep.close();
         ticker.close();
         raft.stop();
         leadership.stop("the node is closing");
@@ -525,13 +519,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         members.tick();
         offline.tick(leadership);
         if (raft.isStarted()) {
-            leadership.checkClocks();
-            parts.followers.tick(context.clock().nanos());
-            ticker.tick();
-            parts.keyUsage.tick(storeSeconds);
-            parts.evictions.shrink(batcher);
-            parts.transfer.tick();
-            parts.level.tick();
+            parts.tick(storeSeconds);
         }
     }
 
@@ -547,6 +535,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     void diskTick(long shrunkBytesMax) {
         if (raft.isStarted()) {
             ticker.diskTick(shrunkBytesMax);
+            parts.sleep.diskTick();
         }
         try {
             members.participate();

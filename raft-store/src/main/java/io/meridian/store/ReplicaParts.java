@@ -4,6 +4,8 @@ package io.meridian.store;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaCounters;
+import io.meridian.store.common.ReplicaStatus;
+import io.meridian.store.common.ReplicaStatus.Role;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.disk.PeerDisks;
@@ -11,6 +13,7 @@ import io.meridian.store.disk.QuorumDiskSpace;
 import io.meridian.store.eviction.Evictions;
 import io.meridian.store.eviction.KeyUsageTicker;
 import io.meridian.store.eviction.PeerMemory;
+import io.meridian.store.expiry.SleeperExpiry;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.leader.Followers;
 import io.meridian.store.leader.GroupFeatureLevel;
@@ -34,11 +37,17 @@ import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
 import io.meridian.store.read.ReadQuorum;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFileClient;
+import io.meridian.store.sleep.SleepGate;
+import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.EffectListeners;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /** Constructs and wires the components of one {@link Replica}. */
@@ -51,6 +60,9 @@ final class ReplicaParts {
     final GroupClock clock;
     final AppliedState state;
     final EffectListeners effectListeners = new EffectListeners();
+    final ReplicaSleep sleep;
+    final SleepGate gate;
+    final SleeperExpiry sleeperExpiry;
     final Applier applier;
     final RaftMember raft;
     final ApplyProgress progress;
@@ -78,6 +90,7 @@ final class ReplicaParts {
             ReplicaFolder folder,
             PeerDisks peerDisks,
             PeerMemory peerMemory,
+            SleepScheduler scheduler,
             LongSupplier wallMicros) {
         this.context = context;
         String group = membership.group();
@@ -85,11 +98,20 @@ final class ReplicaParts {
 
         NodeClock nodeClock = context.clock();
         this.clock = new GroupClock(nodeClock);
-        SnapshotFiles files = new SnapshotFiles(
-                group, context.background(), context.disk(), counters, context.memory()::fits, nodeClock);
+
         AppliedWaiters waiters = new AppliedWaiters();
         this.state =
                 new AppliedState(group, context.commands(), clock, context.walkMemory(), nodeClock, context.random());
+        this.sleep =
+                new ReplicaSleep(group, folder, state, scheduler, new SleepFileClient(context, this::desiredMembers));
+        SnapshotFiles files = new SnapshotFiles(
+                group,
+                context.background(),
+                context.disk(),
+                counters,
+                bytes -> context.memory().fits(bytes + scheduler.reclaimableBytes()),
+                sleep,
+                nodeClock);
         this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
         state.watch(effectListeners.names());
         this.applier =
@@ -121,6 +143,8 @@ final class ReplicaParts {
                 raft.guard(),
                 nodeClock);
         this.members = new Members(context, replica, raft, folder, freshness, applier, batcher);
+        this.gate = new SleepGate(context, sleep, batcher, members::refusal);
+        this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate);
         this.snapshots = new SnapshotSchedule(
                 group,
                 tuning.snapshots(),
@@ -164,6 +188,46 @@ final class ReplicaParts {
                 context.commands().levels(), raft.configuration(), context.transport(), state, batcher);
         this.transfer = LeaderTransfer.of(context, peerDisks, members, followers, batcher, raft, leadership);
         this.offline = new OfflineReads(context, folder, raft, state, progress, freshness, clock, wallMicros);
+    }
+
+    /** See {@link Replica#status}. */
+    ReplicaStatus statusOf(Replica replica) {
+        long staleness = replica.stalenessMillis();
+        // Read before the commit index, so that the commit index cannot be the lower one.
+        long applied = replica.appliedIndex();
+        return new ReplicaStatus(
+                replica.group(),
+                replica.isLeader() ? Role.LEADER : raft.configuration().shouldVote() ? Role.FOLLOWER : Role.LEARNER,
+                replica.leader(),
+                replica.isServing(),
+                applied,
+                Math.max(raft.committedIndex(), applied),
+                staleness == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(staleness),
+                clock.wallAheadMillis(),
+                replica.featureLevel(),
+                Optional.ofNullable(state.failure()),
+                replica.degradation(),
+                replica.isReadable() ? offline.stalenessMillis() : OptionalLong.empty());
+    }
+
+    private Membership desiredMembers() {
+        return raft.configuration().desired();
+    }
+
+    /** Does the periodic work of a replica whose Raft node is running. It needs no disk access. */
+    void tick(int storeSeconds) {
+        leadership.checkClocks();
+        followers.tick(context.clock().nanos());
+        ticker.tick();
+        keyUsage.tick(storeSeconds);
+        evictions.shrink(batcher);
+        transfer.tick();
+        level.tick();
+        sleep.tick();
+        sleeperExpiry.tick();
+        if (snapshots.needsEntry()) {
+            freshnessAnswers.unstall();
+        }
     }
 
     private Batcher newBatcher() {

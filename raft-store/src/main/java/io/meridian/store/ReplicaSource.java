@@ -141,6 +141,9 @@ public final class ReplicaSource implements Source {
         }
         long snapshotIndex = folder.newestSnapshot();
         Path file = folder.snapshot().resolve("snapshot_" + snapshotIndex).resolve(SnapshotFiles.FILE);
+        if (SnapshotFiles.hasSleepers(file)) {
+            throw new IOException("databases of the group are asleep, and a backup would lack their keys");
+        }
         long bytes = Files.size(file);
         InputStream snapshot = new HeldSnapshot(file, snapshotIndex);
         try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.proto.ExpiredDatabases;
 import io.meridian.proto.FreshnessAnswer;
 import io.meridian.proto.FreshnessQuestion;
 import io.meridian.proto.GroupFreshness;
@@ -12,6 +13,7 @@ import io.meridian.store.read.ProbeLink;
 import io.meridian.store.time.ClockOffset;
 import io.meridian.store.time.NodeClock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,13 +60,21 @@ final class StalenessProbe implements AutoCloseable {
             }
             return isUnused;
         });
-        List<PeerMemory.ReplicaMemory> held = Replica.memoryOf(replicas.values());
+        List<PeerMemory.ReplicaMemory> held = memoryOf(replicas.values());
         ledBy.forEach((leader, followers) -> {
             if (!isClosed) {
                 links.computeIfAbsent(leader, node -> new ProbeLink(self, node, channels, clock, this::onAnswer))
                         .probe(question(leader, followers, held), times(followers));
             }
         });
+    }
+
+    /** The members of each replica's group, and the memory that it cannot free. */
+    static List<PeerMemory.ReplicaMemory> memoryOf(Collection<Replica> replicas) {
+        return replicas.stream()
+                .map(replica -> new PeerMemory.ReplicaMemory(
+                        replica.membership(), replica.state().memory().pinnedBytes()))
+                .toList();
     }
 
     private FreshnessQuestion.Builder question(
@@ -77,7 +87,14 @@ final class StalenessProbe implements AutoCloseable {
                 .setVersion(PeerMemory.versionOf(held));
         for (Replica replica : followers) {
             question.addGroups(replica.group());
-            if (replica.freshnessAnswers().isStalled()) {
+            List<Integer> overdue = replica.parts().sleeperExpiry.overdue();
+            if (!overdue.isEmpty()) {
+                question.putExpired(
+                        replica.group(),
+                        ExpiredDatabases.newBuilder().addAllIds(overdue).build());
+            }
+            if (replica.freshnessAnswers().isStalled()
+                    || replica.parts().snapshots.needsEntry()) {
                 question.addStalled(replica.group());
             }
         }

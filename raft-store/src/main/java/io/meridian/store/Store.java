@@ -29,6 +29,7 @@ import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.raft.RaftSettings;
+import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
@@ -90,6 +91,7 @@ public final class Store implements AutoCloseable {
     private final MemoryBudget memory;
     private final WalkBudget walkMemory = new WalkBudget(this::memoryBytes);
     private final MemoryPauses pauses;
+    private final SleepScheduler sleep;
     private final StoreContext context;
     private final long openedNanos;
     private final LongAccumulator memoryBytesPeak = new LongAccumulator(Math::max, 0);
@@ -118,8 +120,12 @@ public final class Store implements AutoCloseable {
         this.diskWork = new PeriodicTask(environment.diskWork(), this::diskTick);
         this.spaceWork = new PeriodicTask(environment.spaceWork(), diskMonitor::checkSpace);
         this.probe = new StalenessProbe(transport.self(), channels, clock, disk, replicas);
+        this.sleep = new SleepScheduler(
+                options.node(), commands.values(), disk, () -> memoryRules().bytesMax(), walkMemory::heapBytes, clock);
         this.memory = new MemoryBudget(
-                MemoryRules.of(options.tuning().memoryBytesMax()), this::memoryBytes, HeapSpace.ofProcess()::isFull);
+                MemoryRules.of(options.tuning().memoryBytesMax()),
+                () -> memoryBytes() - sleep.reclaimableBytes(),
+                HeapSpace.ofProcess()::isFull);
         this.pauses =
                 new MemoryPauses(walkMemory::heapBytes, () -> memory.rules().bytesMax(), clock::nanos);
         this.openedNanos = clock.nanos();
@@ -257,10 +263,16 @@ public final class Store implements AutoCloseable {
     private Replica open(Membership membership, Optional<String> preferredLeader) throws StoreException {
         ReplicaFolder folder = directories.open(membership);
         folders.put(membership.group(), folder);
-        Replica replica =
-                new Replica(context, membership, folder, peerDisks, peerMemory, () -> NodeAgreedClock.micros(this));
+        Replica replica = new Replica(
+                context, membership, folder, peerDisks, peerMemory, sleep, () -> NodeAgreedClock.micros(this));
         replica.members().setDesired(membership, preferredLeader);
-        replica.start();
+        replica.sleep().open();
+        try {
+            replica.start();
+        } catch (StoreException | RuntimeException failed) {
+            replica.sleep().close();
+            throw failed;
+        }
         if (!replica.members().hasDiverged()) {
             return replica;
         }
@@ -352,7 +364,7 @@ public final class Store implements AutoCloseable {
         return disk.isHanging();
     }
 
-    /** The heap bytes of the keys and values of all replicas. */
+    /** The heap bytes of the resident keys and values of all replicas. */
     public long memoryBytes() {
         long bytes = 0;
         for (Replica replica : replicas.values()) {
@@ -361,7 +373,7 @@ public final class Store implements AutoCloseable {
         return bytes;
     }
 
-    /** The heap bytes of one database's keys and values, over all replicas. */
+    /** The bytes of one database's keys and values over all replicas, whether it is asleep or not. */
     public long memoryBytes(int database) {
         return eachGroup(group -> group.memoryBytes(database)).sum();
     }
@@ -384,6 +396,19 @@ public final class Store implements AutoCloseable {
     public long memoryBytesPeak() {
         memoryBytesPeak.accumulate(memoryBytes());
         return memoryBytesPeak.get();
+    }
+
+    /** The rules, statistics and memory figures of sleeping databases. */
+    public SleepScheduler sleep() {
+        return sleep;
+    }
+
+    /** Whether a database has keys on this node, and all of them are asleep. */
+    public boolean isAsleep(int database) {
+        return replicas.values().stream().anyMatch(replica -> replica.sleep().stubOf(database) != null)
+                && eachGroup(group -> group.residency().stubOf(database) == null ? group.size(database) : 0)
+                                .sum()
+                        == 0;
     }
 
     /** The budget for old values retained by snapshots, digests and exports. */
@@ -413,7 +438,16 @@ public final class Store implements AutoCloseable {
 
     private Map<Integer, Long> memoryByDatabase() {
         Map<Integer, Long> bytes = new HashMap<>();
-        replicas.values().forEach(replica -> replica.state().addMemory(bytes));
+        for (Replica replica : replicas.values()) {
+            var _ = replica.state().readCounters(group -> {
+                group.databases().forEach(database -> {
+                    if (group.memoryBytes(database) > 0 && group.residency().stubOf(database) == null) {
+                        bytes.merge(database, group.memoryBytes(database), Long::sum);
+                    }
+                });
+                return bytes;
+            });
+        }
         return bytes;
     }
 
@@ -430,8 +464,9 @@ public final class Store implements AutoCloseable {
                 .orElse(0));
         memoryBytesPeak.accumulate(memoryBytes());
         memory.rebalance(this::memoryByDatabase);
+        sleep.tick();
         if (peerMemory.hasReports()) {
-            peerMemory.recompute(Replica.memoryOf(replicas.values()));
+            peerMemory.recompute(StalenessProbe.memoryOf(replicas.values()));
         }
         boolean hasDiskWork = disk.isShort();
         for (Replica replica : replicas.values()) {

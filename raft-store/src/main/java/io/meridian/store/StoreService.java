@@ -12,6 +12,8 @@ import io.meridian.proto.JoinRequest;
 import io.meridian.proto.JoinResponse;
 import io.meridian.proto.ReplaceAnswer;
 import io.meridian.proto.ReplaceRequest;
+import io.meridian.proto.SleepFileChunk;
+import io.meridian.proto.SleepFileRequest;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.eviction.PeerMemory;
@@ -27,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Serves the requests of other nodes' stores: staleness probes, join requests, replacements and digests. */
+/** Serves the requests of other nodes' stores: staleness probes, join requests, replacements, digests and files. */
 final class StoreService extends StorePeerGrpc.StorePeerImplBase {
 
     private final PeerIdentity self;
@@ -137,6 +139,15 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 });
     }
 
+    @Override
+    public void readSleepFile(SleepFileRequest request, StreamObserver<SleepFileChunk> answer) {
+        replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
+                .ifPresent(replica -> replica.sleep().repair().serve(request, chunk -> {
+                    answer.onNext(chunk);
+                    answer.onCompleted();
+                }));
+    }
+
     /** The replica that a call refers to. Fails the call if there is none, or if the caller is not a peer. */
     private Optional<Replica> replicaFor(boolean hasHello, Hello hello, String group, StreamObserver<?> answer) {
         Optional<String> problem = problemWith(hasHello, hello, PeerGuard.caller());
@@ -196,6 +207,12 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 replica.freshnessAnswers().unstall();
             }
         }
+        question.getExpiredMap().forEach((group, databases) -> {
+            Replica replica = replicas.get(group);
+            if (replica != null) {
+                replica.parts().sleeperExpiry.onOverdue(databases.getIdsList());
+            }
+        });
         return answer.setMonotonicMicros(clock.micros()).build();
     }
 

@@ -82,6 +82,12 @@ public final class Verifier {
                 return problem(
                         failed instanceof NoDigestException ? String.valueOf(failed.getMessage()) : failed.toString());
             }
+            // The digest has only the stubs of sleeping databases.
+            List<String> unusable = replica.sleep().repair().checkAll();
+            if (!unusable.isEmpty()) {
+                return problem(
+                        unusable.getFirst() + (unusable.size() > 1 ? ", and " + (unusable.size() - 1) + " more" : ""));
+            }
             return DigestAnswer.newBuilder()
                     .setIndex(digest.index())
                     .setDigest(digest.value().toString())

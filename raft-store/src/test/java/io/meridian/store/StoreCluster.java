@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One group on real nodes in this process, each with its own port, transport, store and directory. */
@@ -73,6 +74,7 @@ public final class StoreCluster implements AutoCloseable {
     private Map<String, String> regions = Map.of();
     private boolean mayRelay;
     private StoreTuning tuning;
+    private Consumer<Store> setUp = _ -> {};
     private volatile LinkDelay delay = LinkDelay.NONE;
 
     public StoreCluster(Path directory, List<String> voters, List<String> learners) {
@@ -104,6 +106,11 @@ public final class StoreCluster implements AutoCloseable {
 
     public void tuning(StoreTuning value) {
         tuning = value;
+    }
+
+    /** Configures each store that opens from now on, before its replica starts. */
+    public void setUp(Consumer<Store> action) {
+        setUp = action;
     }
 
     public StoreTuning tuning() {
@@ -261,6 +268,7 @@ public final class StoreCluster implements AutoCloseable {
     public Running start(String name) throws IOException, StoreException {
         Opened opened = open(name);
         try {
+            setUp.accept(opened.store());
             Replica replica = opened.store().start(membership, preferredLeader);
             Running node = new Running(opened.store(), replica, opened.transport(), opened.server());
             running.put(name, node);

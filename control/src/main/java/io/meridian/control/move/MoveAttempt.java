@@ -2,7 +2,9 @@
 package io.meridian.control.move;
 
 import io.meridian.control.controller.MoveCoordinator;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
@@ -214,11 +216,7 @@ final class MoveAttempt {
         requireMemory(target, to.has(move.getSource()) ? 0 : total);
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
-        try (KeyCopier copy = new KeyCopier(
-                keys,
-                keys.begin(move.getDatabase(), from, to, move.getTarget()),
-                targetSteps,
-                bytes -> check(target, bytes))) {
+        try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, bytes -> check(target, bytes))) {
             while (copy.copyNextBatch()) {
                 moves.progress("copying keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
@@ -229,6 +227,14 @@ final class MoveAttempt {
                 throw MoveException.retryable("a clock has jumped");
             }
             return switchOver(source, target, copy, nodes);
+        }
+    }
+
+    private OutboundKeys beginCopy(MoveSourceReplica keys) {
+        try {
+            return keys.begin(move.getDatabase(), from, to, move.getTarget());
+        } catch (CommandException asleep) {
+            throw MoveException.fatal(asleep.reply().line());
         }
     }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Iterates over one database as of its creation, while entries keep being applied.
  *
  * <p>Alternate {@link #take} under the group's shared lock with {@link #visitTaken} outside it, then call
- * {@link #close} under the lock. A {@linkplain #stub sleeping} database is read from its file instead, and stays asleep.
- * Use from one thread at a time.
+ * {@link #close} under the lock. A {@linkplain #stub sleeping} database is read from its file instead, and stays
+ * asleep. Use from one thread at a time.
  */
 public final class DatabaseCursor {
     private final GroupState state;

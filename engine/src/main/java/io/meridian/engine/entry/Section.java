@@ -89,8 +89,8 @@ public sealed interface Section {
     }
 
     /**
-     * Announces writes to a database, so that a replica on which it sleeps can wake it before they arrive. It changes no
-     * replicated state. Needs feature level 3.
+     * Announces writes to a database, so that a replica on which it sleeps can wake it before they arrive. It changes
+     * no replicated state. Needs feature level 3.
      */
     record Wake(int database) implements Section {}
 

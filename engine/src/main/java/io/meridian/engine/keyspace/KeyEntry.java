@@ -42,7 +42,9 @@ sealed class KeyEntry {
         return new KeyEntry(key, value.frozen(), expiry, version);
     }
 
-    /** An entry whose value has, or once had, fields with an expiry; it caches their times for the field expiry index. */
+    /**
+     * An entry whose value has, or once had, fields with an expiry; it caches their times for the field expiry index.
+     */
     static final class FieldExpiryEntry extends KeyEntry {
         /** When the next field expires; must not change while this entry is in the index. */
         long nextFieldExpiry;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
@@ -221,7 +222,14 @@ public final class BlockedClients {
 
         Runnable block(Request request, Completion completion) {
             Waiter waiter = new Waiter(request, completion, count.incrementAndGet());
-            replica.readSoon(() -> enqueue(waiter));
+            replica.sleepers().whenAwake(request.database(), failure -> {
+                if (failure == null) {
+                    replica.readSoon(() -> enqueue(waiter));
+                } else {
+                    // The command gets the error by itself.
+                    completion.woken(Cause.AT_ONCE);
+                }
+            });
             return () -> end(waiter);
         }
 
@@ -327,6 +335,9 @@ public final class BlockedClients {
             };
             Reply reply = replica.read(name.database(), name.number(), count.answering());
             hasMissed |= reply instanceof Reply.Failure;
+            if (Errors.isAsleep(reply)) {
+                replica.sleepers().whenAwake(name.database(), _ -> {});
+            }
             return available[0];
         }
 

@@ -31,6 +31,7 @@ public final class CheckedQuery implements Query {
     private boolean mustBeShort;
     private boolean isLong;
     private boolean isLocked;
+    private boolean isAsleep;
     private boolean isTooStale;
     private boolean metUnsettled;
     private long stalenessMillis;
@@ -112,6 +113,11 @@ public final class CheckedQuery implements Query {
         return isLocked;
     }
 
+    /** Whether the last query returned null because its database is asleep on the replica. */
+    boolean isAsleep() {
+        return isAsleep;
+    }
+
     private @Nullable Reply execute(Replica source, int databaseId, int number, Query target, Consistency consistency) {
         query = target;
         replica = source;
@@ -133,13 +139,16 @@ public final class CheckedQuery implements Query {
             reply = Reply.Failure.internalError(broken);
         }
         isLocked = reply == null;
+        isAsleep = Errors.isAsleep(reply);
         query = null;
         replica = null;
         // The keys may have moved to this group in an entry that the replica has not applied yet. Or the replica was
         // removed from this node after the caller checked it.
         boolean isElsewhere =
                 reply instanceof Reply.Failure && (reply.equals(Errors.KEYS_MOVING) || !source.isReadable());
-        return isLong || isTooStale || isElsewhere || (metUnsettled && !consistency.isEventual()) ? null : reply;
+        return isLong || isAsleep || isTooStale || isElsewhere || (metUnsettled && !consistency.isEventual())
+                ? null
+                : reply;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param number the numbered database (SELECT)
  */
 public record LocalRead(LongReads longReads, Replica replica, int database, int number, Query query) {
+    /** How often a read wakes its database, which falls asleep again at once only if memory is very short. */
+    private static final int WAKES_MAX = 10;
+
+    private static final String KEEPS_SLEEPING = "the database keeps falling asleep for lack of memory";
+
     /** Receives the outcome of a query. */
     public interface Completion {
         /**
@@ -39,7 +45,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
          */
         boolean shouldContinue();
 
-        /** Called when the query waits for the group's lock. It runs as soon as the lock is free. */
+        /** Called when the query waits for the group's lock or for its database to wake. It runs right afterwards. */
         default void waitsForLock() {}
 
         /** Whether the result is still needed. Called on the long-read thread before the query starts. */
@@ -60,58 +66,80 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
      *     completes on the calling thread before this returns
      */
     public void current(Consistency level, Executor completionExecutor, Completion completion) {
-        CheckedQuery checked = CheckedQuery.timed(longReads.environment());
-        FirstTry firstTry = tryShort(checked, level);
-        if (!checked.isLocked()) {
-            proceed(firstTry, level, completionExecutor, completion);
-        } else if (!replica.readSoon(
-                database,
-                () -> tryShort(checked, level),
-                completionExecutor,
-                later -> proceed(later, level, completionExecutor, completion))) {
-            completion.waitsForLock();
+        new CurrentRead(level, completionExecutor, completion).start();
+    }
+
+    /** The outcome of one run of the query. */
+    private record Run(
+            @Nullable Reply reply, Replica.ReadPosition shown, long nanos, boolean isLong, boolean isAsleep) {}
+
+    /** A read of the current state. Its steps run one after another, on various threads. */
+    private final class CurrentRead {
+        private final Consistency level;
+        private final Executor completionExecutor;
+        private final Completion completion;
+        private int wakes;
+
+        CurrentRead(Consistency level, Executor completionExecutor, Completion completion) {
+            this.level = level;
+            this.completionExecutor = completionExecutor;
+            this.completion = completion;
         }
-    }
 
-    /** The outcome of the first try on a shared thread. */
-    private record FirstTry(@Nullable Reply reply, Replica.ReadPosition shown, long nanos, boolean isLong) {}
-
-    private FirstTry tryShort(CheckedQuery checked, Consistency level) {
-        long applied = replica.appliedIndex();
-        Reply reply = checked.runShort(replica, database, number, query, level);
-        return new FirstTry(
-                reply,
-                replica.readPosition(database, applied, checked.stalenessMillis()),
-                checked.nanos(),
-                checked.isLong());
-    }
-
-    private void proceed(FirstTry firstTry, Consistency level, Executor completionExecutor, Completion completion) {
-        if (!firstTry.isLong) {
-            complete(completion, firstTry.reply, firstTry.shown, firstTry.nanos);
-        } else if (completion.shouldContinue()) {
-            try {
-                Query charged = charged();
-                longReadExecutor(completion).execute(() -> readLong(charged, level, completionExecutor, completion));
-            } catch (RejectedExecutionException _) {
-                completion.failed("too many long queries are queued");
+        void start() {
+            CheckedQuery checked = CheckedQuery.timed(longReads.environment());
+            Run firstTry = tryShort(checked);
+            if (!checked.isLocked()) {
+                proceed(firstTry);
+            } else if (!replica.readSoon(database, () -> tryShort(checked), completionExecutor, this::proceed)) {
+                completion.waitsForLock();
             }
         }
-    }
 
-    private void readLong(Query charged, Consistency level, Executor completionExecutor, Completion completion) {
-        long applied = replica.appliedIndex();
-        CheckedQuery checked = CheckedQuery.timed(longReads.environment());
-        Reply reply = checked.run(replica, database, number, charged, level);
-        Replica.ReadPosition shown = replica.readPosition(database, applied, checked.stalenessMillis());
-        completionExecutor.execute(() -> complete(completion, reply, shown, checked.nanos()));
-    }
+        private Run tryShort(CheckedQuery checked) {
+            long applied = replica.appliedIndex();
+            return outcome(checked.runShort(replica, database, number, query, level), checked, applied);
+        }
 
-    private static void complete(Completion completion, @Nullable Reply reply, Replica.ReadPosition shown, long nanos) {
-        if (reply == null) {
-            completion.unsettled();
-        } else {
-            completion.done(reply, shown, nanos);
+        private Run outcome(@Nullable Reply reply, CheckedQuery checked, long appliedBefore) {
+            Replica.ReadPosition shown = replica.readPosition(database, appliedBefore, checked.stalenessMillis());
+            return new Run(reply, shown, checked.nanos(), checked.isLong(), checked.isAsleep());
+        }
+
+        private void proceed(Run firstTry) {
+            if (!firstTry.isLong) {
+                complete(firstTry);
+            } else if (completion.shouldContinue()) {
+                try {
+                    Query charged = charged();
+                    longReadExecutor(completion).execute(() -> readLong(charged));
+                } catch (RejectedExecutionException _) {
+                    completion.failed("too many long queries are queued");
+                }
+            }
+        }
+
+        private void readLong(Query charged) {
+            long applied = replica.appliedIndex();
+            CheckedQuery checked = CheckedQuery.timed(longReads.environment());
+            Run run = outcome(checked.run(replica, database, number, charged, level), checked, applied);
+            completionExecutor.execute(() -> complete(run));
+        }
+
+        private void complete(Run run) {
+            if (run.isAsleep && wakes++ < WAKES_MAX) {
+                completion.waitsForLock();
+                // If it cannot wake here, the leader may still answer.
+                replica.sleepers()
+                        .whenAwake(
+                                database,
+                                failure -> completionExecutor.execute(
+                                        failure == null ? this::start : completion::unsettled));
+            } else if (run.reply == null) {
+                completion.unsettled();
+            } else {
+                completion.done(run.reply, run.shown, run.nanos);
+            }
         }
     }
 
@@ -122,17 +150,39 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
      * @param completionExecutor runs the completion of a long query
      */
     public void newest(Executor shortExecutor, Executor completionExecutor, Completion completion) {
+        newest(shortExecutor, completionExecutor, completion, 0);
+    }
+
+    private void newest(Executor shortExecutor, Executor completionExecutor, Completion completion, int wakes) {
         CheckedQuery checked = CheckedQuery.timed(longReads.environment());
+        Done complete = (reply, shown) -> {
+            if (!Errors.isAsleep(reply)) {
+                completion.done(reply, shown, checked.nanos());
+            } else if (wakes == WAKES_MAX) {
+                completion.failed(KEEPS_SLEEPING);
+            } else {
+                completion.waitsForLock();
+                replica.sleepers()
+                        .whenAwake(
+                                database,
+                                failure -> completionExecutor.execute(() -> {
+                                    if (failure == null) {
+                                        newest(shortExecutor, completionExecutor, completion, wakes + 1);
+                                    } else {
+                                        completion.done(failure, shown, 0);
+                                    }
+                                }));
+            }
+        };
         readNewest(checked.wrap(query, true), shortExecutor, completion, (reply, shown) -> {
             if (!checked.isLong()) {
-                completion.done(reply, shown, checked.nanos());
+                complete.with(reply, shown);
             } else if (completion.shouldContinue()) {
                 readNewest(
                         checked.wrap(charged(), false),
                         longReadExecutor(completion),
                         completion,
-                        (later, seen) ->
-                                completionExecutor.execute(() -> completion.done(later, seen, checked.nanos())));
+                        (later, seen) -> completionExecutor.execute(() -> complete.with(later, seen)));
             }
         });
     }

@@ -159,7 +159,9 @@ public final class Evictions {
                 + Math.min(slack, bytes * (entriesInFlightMax - 1))
                 + keptFree(group, database, left + used)
                 - left;
-        if (canEvict && missing > 0) {
+        // A database that has just fallen asleep wakes with this entry, and evicts with the next.
+        boolean isAsleep = group.residency().stubOf(database) != null;
+        if (canEvict && missing > 0 && !isAsleep) {
             Victims victims = group.victims(database, policy, missing, KEYS_MAX, random.nextLong());
             for (Victims.Numbered numbered : victims.keys()) {
                 sections.add(new Section.Evict(database, numbered.number(), group.version(), numbered.keys()));

@@ -2,18 +2,27 @@
 package io.meridian.store.expiry;
 
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Removes expired keys by proposing Expire entries while this replica leads, like Redis' active expiry cycle. */
 public final class ActiveExpiry {
+    /** Removing this many keys takes about a millisecond. */
+    private static final int KEYS_MAX = 1_000;
+
+    private static final int DATABASES_MAX = 256;
+
     /**
-     * Removes up to a thousand expired keys, which takes about a millisecond. Also serves wherever any entry will do.
+     * Serves wherever any entry will do. Below feature level 3 it removes expired keys of all databases; from then on
+     * the leader logs it without naming any, so that none wakes.
      */
-    public static final Section EXPIRE = new Section.Expire(1_000);
+    public static final Section EXPIRE = new Section.Expire(KEYS_MAX);
 
     private final Batcher batcher;
     private final AppliedState state;
@@ -39,12 +48,23 @@ public final class ActiveExpiry {
 
     /** Proposes one entry after another until no key is left that had expired by that time. */
     private void expireUntil(long millis) {
-        state.readSoon(GroupState::earliestExpiry, earliest -> expireUntil(millis, earliest));
+        state.readSoon(group -> sectionFor(group, millis), section -> expireUntil(millis, section));
     }
 
-    private void expireUntil(long millis, long earliestMillis) {
-        if (batcher.isLeading() && state.failure() == null && earliestMillis <= millis) {
-            batcher.add(EXPIRE, wasApplied -> {
+    private static Optional<Section> sectionFor(GroupState group, long millis) {
+        if (group.earliestExpiry() > millis) {
+            return Optional.empty();
+        }
+        if (group.featureLevel() < FeatureLevels.LEVEL_3) {
+            return Optional.of(EXPIRE);
+        }
+        List<Integer> due = group.activeExpiry().dueDatabases(millis, DATABASES_MAX);
+        return due.isEmpty() ? Optional.empty() : Optional.of(new Section.ExpireIn(KEYS_MAX, due));
+    }
+
+    private void expireUntil(long millis, Optional<Section> section) {
+        if (batcher.isLeading() && state.failure() == null && section.isPresent()) {
+            batcher.add(section.get(), wasApplied -> {
                 if (wasApplied) {
                     expireUntil(millis);
                 } else {

@@ -338,6 +338,16 @@ public final class ReplicaFolder {
         return directory.resolve("snapshot");
     }
 
+    /** The folder of the newest snapshot, which does not exist if there is none. */
+    public Path newestSnapshotFolder() {
+        return snapshot().resolve(SNAPSHOT_PREFIX + newestSnapshot());
+    }
+
+    /** The folder with the files of sleeping databases; it may not exist. */
+    public Path sleeping() {
+        return directory.resolve("sleeping");
+    }
+
     /** Whether the replica has persisted a term or a vote. */
     public boolean hasVoted() {
         return Files.exists(voteFile());

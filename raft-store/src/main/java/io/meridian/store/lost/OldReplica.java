@@ -3,6 +3,7 @@ package io.meridian.store.lost;
 
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
@@ -103,6 +104,10 @@ final class OldReplica implements Closeable {
                 .resolve(SNAPSHOT_FILE);
         try (InputStream in = Files.newInputStream(file)) {
             GroupState loaded = SnapshotReader.read(in, commands, Runnable::run, this::requireMemory);
+            SleepFile.wakeFrom(loaded, stub -> {
+                requireMemory(loaded.residentBytes() + stub.bytes());
+                return Files.newInputStream(file.resolveSibling(stub.fileName()));
+            });
             nextIndex = Math.max(snapshot, loaded.appliedIndex()) + 1;
             return loaded;
         }
@@ -126,7 +131,7 @@ final class OldReplica implements Closeable {
         outcomes.clear();
         EntryCursor sections = to.open(record.index(), LogScan.entryOf(record));
         while (sections.hasNext()) {
-            requireMemory(to.memoryBytes());
+            requireMemory(to.residentBytes());
             Section section = sections.peek();
             List<Outcome> found = sections.applyNextWithOutcomes();
             if (section instanceof Section.Writes batch) {

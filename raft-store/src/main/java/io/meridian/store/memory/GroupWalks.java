@@ -96,6 +96,14 @@ public final class GroupWalks {
         }
     }
 
+    /** Accounts for a database that has woken or gone to sleep. Needs the exclusive lock. */
+    public void resized(long bytesBefore, long liveBytes) {
+        Walk running = walk;
+        if (running != null) {
+            running.resized(Math.max(0, liveBytes - bytesBefore), liveBytes);
+        }
+    }
+
     /** Accounts for the entry's changes so far. Applier thread only, under the exclusive lock. */
     public void applied(long liveBytes) {
         Walk running = walk;

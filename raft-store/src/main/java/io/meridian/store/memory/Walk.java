@@ -50,8 +50,13 @@ final class Walk {
     void applied(long liveBytes) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
         // Negative if the JVM does not measure allocation; the engine's figure is used then.
-        ceilingBytes += allocated < 0 ? keys.retainedBytes() : allocated - allocatedBefore;
+        resized(allocated < 0 ? keys.retainedBytes() : allocated - allocatedBefore, liveBytes);
         allocatedBefore = allocated;
+    }
+
+    /** Accounts for an allocation and the group's new size. Needs the exclusive lock. */
+    void resized(long allocatedBytes, long liveBytes) {
+        ceilingBytes += allocatedBytes;
         keptBytes = Math.min(keys.retainedBytes(), Math.max(0, ceilingBytes - liveBytes));
     }
 

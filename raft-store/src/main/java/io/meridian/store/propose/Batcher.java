@@ -210,7 +210,12 @@ public final class Batcher {
 
     /** Submits a batch. A non-null {@code refusalReason} rejects it even on the leader; its origin then retries. */
     public void submit(CommandBatch batch, CommandBatch.Completion completion, @Nullable String refusalReason) {
-        PendingBatch waiting = new PendingBatch(batch, completion, nodeClock.nanos());
+        submit(new PendingBatch(batch, completion, nodeClock.nanos()), refusalReason);
+    }
+
+    /** The same for a batch that may have waited elsewhere. */
+    public void submit(PendingBatch waiting, @Nullable String refusalReason) {
+        CommandBatch.Completion completion = waiting.completion;
         AdmissionQueue.Refusal refused;
         lock.lock();
         try {

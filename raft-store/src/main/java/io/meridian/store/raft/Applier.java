@@ -20,9 +20,13 @@ import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.notify.Effects;
+import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.propose.Proposal;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFolder;
+import io.meridian.store.sleep.WakeException;
 import io.meridian.store.snapshot.LogSinceSnapshot;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
@@ -36,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +74,8 @@ public final class Applier extends StateMachineAdapter {
     private final AppliedState state;
     private final ReplicaCounters counters;
     private final SnapshotFiles snapshots;
+    private final ReplicaSleep sleep;
+    private final Runnable afterEntry;
     private final AppliedWaiters waiters;
     private final EffectListeners effectListeners;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -102,6 +109,8 @@ public final class Applier extends StateMachineAdapter {
         this.counters = counters;
         state.inspect(held -> held.effects().countChangesIn(counters.unsavedChanges()));
         this.snapshots = snapshots;
+        this.sleep = snapshots.sleep();
+        this.afterEntry = sleep::afterEntry;
         this.waiters = waiters;
         this.effectListeners = effectListeners;
         this.digestCoordinator = new DigestCoordinator(state, nodeClock);
@@ -174,7 +183,9 @@ public final class Applier extends StateMachineAdapter {
             try {
                 effects = apply(entries.getIndex(), entries.getData(), proposal);
             } catch (Throwable broken) { // Whatever was thrown, the entry must not count as applied.
-                String what = broken instanceof NewerVersionException ? broken.getMessage() : broken.toString();
+                String what = broken instanceof NewerVersionException || broken instanceof WakeException
+                        ? broken.getMessage()
+                        : broken.toString();
                 fail("entry " + entries.getIndex() + " could not be applied: " + what, broken);
                 skip(entries, proposal);
                 continue;
@@ -189,6 +200,7 @@ public final class Applier extends StateMachineAdapter {
                 proposal.applied();
             }
             digestCoordinator.applied(entries.getIndex());
+            Callbacks.run(afterEntry);
             MemoryPauses.Account account = memory;
             if (account != null) {
                 account.check();
@@ -215,7 +227,10 @@ public final class Applier extends StateMachineAdapter {
         Effects.Taken effects = state.apply(index, entry, proposal == null ? List.of() : proposal.batches);
         counters.entries.increment();
         counters.entryBytes.add(entry.length());
-        sinceSnapshot.add(entry.length(), THREADS.getCurrentThreadCpuTime() - startedNanos, state.memoryBytes());
+        sinceSnapshot.add(
+                entry.length(),
+                THREADS.getCurrentThreadCpuTime() - startedNanos,
+                state.memory().pinnedBytes());
         return effects;
     }
 
@@ -283,12 +298,21 @@ public final class Applier extends StateMachineAdapter {
             done.run(new Status(RaftError.ECANCELED, "%s", failure));
             return;
         }
-        LogSinceSnapshot.Counted before = sinceSnapshot.reset(state.memoryBytes());
+        LogSinceSnapshot.Counted before = sinceSnapshot.reset(state.memory().pinnedBytes());
+        SleepFolder.Hold files = sleep.folder().hold();
+        long sleptBytes = sleep.unsavedBytes().get();
+        AtomicBoolean isSettled = new AtomicBoolean();
         bytesInSnapshot = before.bytes();
         Closure saved = status -> {
-            if (!status.isOk()) {
-                // The log since the last snapshot remains, and counts towards the next one.
-                sinceSnapshot.restore(before);
+            // It runs again while JRaft's pool is full.
+            if (isSettled.compareAndSet(false, true)) {
+                files.close();
+                if (status.isOk()) {
+                    sleep.unsavedBytes().addAndGet(-sleptBytes);
+                } else {
+                    // The log since the last snapshot remains, and counts towards the next one.
+                    sinceSnapshot.restore(before);
+                }
             }
             done.run(status);
         };
@@ -336,9 +360,10 @@ public final class Applier extends StateMachineAdapter {
                     group);
             state.release();
         }
-        GroupState loaded;
-        try {
-            loaded = load(Path.of(reader.getPath()));
+        try (var _ = sleep.folder().hold()) {
+            // Databases that go to sleep during the loading count again.
+            sleep.unsavedBytes().set(0);
+            state.replace(load(Path.of(reader.getPath())), meta.getLastIncludedIndex());
         } catch (MemoryPauses.PausedException _) {
             return true; // Raft is about to be stopped, and loads the snapshot when it restarts.
         } catch (IOException | CorruptBytesException unusable) {
@@ -348,8 +373,8 @@ public final class Applier extends StateMachineAdapter {
             fail("the snapshot in " + reader.getPath() + " could not be loaded: " + failed, failed);
             return false;
         }
-        state.replace(loaded, meta.getLastIncludedIndex());
-        var _ = sinceSnapshot.reset(state.memoryBytes());
+        sleep.folder().sweepSoon();
+        var _ = sinceSnapshot.reset(state.memory().pinnedBytes());
         effectListeners.missed();
         waiters.reached(meta.getLastIncludedIndex());
         return true;

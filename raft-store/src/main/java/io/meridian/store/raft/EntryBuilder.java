@@ -58,7 +58,9 @@ public final class EntryBuilder {
     public Bytes build(Proposal proposal) {
         writer.begin(clock.millis(), random.nextLong());
         for (Section section : proposal.sections) {
-            writer.add(section);
+            // An Expire would wake every sleeping database that is due.
+            boolean isBlanked = section instanceof Section.Expire && state.groupLevel() >= FeatureLevels.LEVEL_3;
+            writer.add(isBlanked ? new Section.ExpireIn(0, List.of()) : section);
         }
         long aheadMillis = clock.aheadMillis();
         // Written only when it changes: replicas keep the last recorded offset.

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.store.log.Folders;
@@ -45,7 +46,9 @@ public record OfflineSnapshot(Path folder) {
     public GroupState load(CommandTable commands) throws IOException {
         try (InputStream in = Files.newInputStream(file());
                 ExecutorService cores = SnapshotFiles.newLoadPool()) {
-            return SnapshotReader.read(in, commands, cores);
+            GroupState state = SnapshotReader.read(in, commands, cores);
+            SleepFile.wakeFrom(state, stub -> Files.newInputStream(folder.resolve(stub.fileName())));
+            return state;
         }
     }
 

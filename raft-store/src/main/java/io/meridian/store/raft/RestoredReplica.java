@@ -84,6 +84,9 @@ public final class RestoredReplica {
 
     /** Writes a state that no one else uses to a new file, syncs it, and returns the file's checksum. */
     static CRC32C save(GroupState state, Path path) throws IOException {
+        if (state.residency().sleepingCount() > 0) {
+            throw new IOException("the state has sleeping databases, whose keys this file would lack");
+        }
         CRC32C checksum = new CRC32C();
         SnapshotCursor cursor = state.beginSnapshot();
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -3,9 +3,12 @@ package io.meridian.store.raft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.LogSinceSnapshot;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
@@ -39,6 +42,9 @@ public final class SnapshotSchedule {
     /** After a walk was refused, no digest starts for this long; the walk's caller retries much sooner. */
     private static final long WALK_PRIORITY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The least time between a snapshot and the next one that only records sleeping databases. */
+    private static final long SLEPT_MILLIS = 30_000;
+
     private final String group;
     private final NodeClock nodeClock;
     private final SnapshotCadence cadence;
@@ -60,6 +66,8 @@ public final class SnapshotSchedule {
     private volatile long failedBytes;
     private volatile boolean lacksSpace;
     private volatile boolean waitsForDigest;
+    private volatile boolean needsEntry;
+    private volatile boolean isSleepUrgent;
     private volatile long walkRefusedNanos;
     // The bytes of log that the newest snapshot also covers. Raft keeps them until the next one, unless the disk needs
     // the space. Unknown after a restart.
@@ -126,7 +134,7 @@ public final class SnapshotSchedule {
             raft.cutLog();
         }
         // This node's ability to restart takes priority over the log that another node needs.
-        boolean hasShrunk = applier.sinceSnapshot().peakBytes() - state.memoryBytes() > shrunkBytesMax;
+        boolean hasShrunk = applier.sinceSnapshot().peakBytes() - state.memory().pinnedBytes() > shrunkBytesMax;
         DatabaseWalk walking = walk.get();
         if (walking != null && !walking.isClosed()) {
             // A walk is waited for as long as a lagging replica would be.
@@ -137,13 +145,40 @@ public final class SnapshotSchedule {
         }
         // A finished walk must not keep its state reachable.
         walk.compareAndSet(walking, null);
-        boolean isWanted = mayBegin() && (hasShrunk || (isDue() && !(isLogNeeded && mayKeepMore())));
+        boolean hasSlept = hasSlept();
+        needsEntry = hasSlept && mayBegin() && hasNothingToSave();
+        boolean isDue = isDue() || (hasSlept && !needsEntry);
+        boolean isWanted = mayBegin() && (hasShrunk || (isDue && !(isLogNeeded && mayKeepMore())));
         // Only one walk can run at a time, and a digest must be taken at exactly its index.
         boolean isDigestPending = applier.digestCoordinator().isRequested();
         if (isWanted && !isDigestPending) {
             begin(_ -> {});
         }
         waitsForDigest = isWanted && isDigestPending;
+    }
+
+    /**
+     * Whether a snapshot should record that databases have gone to sleep, so that a restart does not load them, or that
+     * sleeping ones were dropped, so that their files go. It is taken soon if it costs little by comparison.
+     */
+    private boolean hasSlept() {
+        long bytes = files.sleep().unsavedBytes().get();
+        if (bytes <= 0) {
+            isSleepUrgent = false;
+            return false;
+        }
+        return isSleepUrgent
+                || sinceMillis() > (bytes >= state.memoryBytes() / 4 ? SLEPT_MILLIS : cadence.intervalMillis());
+    }
+
+    /** Has the databases that are asleep now recorded in a snapshot without delay. */
+    public void saveSleepersSoon() {
+        isSleepUrgent = true;
+    }
+
+    /** Whether a snapshot is due that JRaft will take only after another entry. */
+    public boolean needsEntry() {
+        return needsEntry;
     }
 
     /** Records how far the archive has read the log; {@link Long#MAX_VALUE} if it does not read from this node. */
@@ -162,9 +197,28 @@ public final class SnapshotSchedule {
             walkRefusedNanos = nodeClock.nanos();
             return Optional.empty();
         }
-        Optional<DatabaseWalk> started = state.beginWalk(database).map(cursor -> new DatabaseWalk(state, cursor));
-        started.ifPresent(walk::set);
-        return started;
+        try (var _ = files.sleep().folder().hold(database)) {
+            Optional<DatabaseWalk> started = state.beginWalk(database).map(cursor -> new DatabaseWalk(state, cursor));
+            started.ifPresent(walk::set);
+            started.ifPresent(begun -> begun.cursor().stub().ifPresent(stub -> openFile(begun, stub)));
+            return started;
+        }
+    }
+
+    /** Throws IllegalStateException, after closing the walk, if the file is unusable and cannot be replaced. */
+    private void openFile(DatabaseWalk begun, SleepingKeys stub) {
+        ReplicaSleep sleep = files.sleep();
+        try {
+            Optional<String> problem = SleepFolder.problemWith(sleep.folder().pathOf(stub.fileName()), stub);
+            if (problem.isPresent() && !sleep.repair().tryReplace(stub, problem.get())) {
+                throw new IOException(problem.get());
+            }
+            begun.readFrom(sleep.folder().open(stub));
+        } catch (IOException | RuntimeException unusable) {
+            begun.close();
+            throw new IllegalStateException(
+                    "the file of the sleeping database is unusable: " + unusable.getMessage(), unusable);
+        }
     }
 
     private boolean mayBegin() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.read;
 
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica.ReadPosition;
@@ -56,7 +57,8 @@ public final class NewestState implements LinearizableRead.State {
         return state.read(group -> {
             long millis = sinceMillis == 0 ? clock.millis() : sinceMillis;
             NumberedView view = state.strictView(group, database, number, millis);
-            Reply reply = query.answer(view);
+            Reply answer = query.answer(view);
+            Reply reply = view.sawSleeper() ? Errors.ASLEEP : answer;
             counters.countLookups(view);
             long index = progress.visibleIndex();
             long applied = progress.appliedIndex();

@@ -12,11 +12,13 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.Folders;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -129,6 +131,16 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
 
     /** Installs a received snapshot in place of the previous one. */
     public SnapshotReader install(Description description, Path file) throws IOException {
+        return install(description, file, List.of());
+    }
+
+    /** The receiver's own files of sleeping databases. */
+    Path sleeping() {
+        return folder.sleeping();
+    }
+
+    /** The same for a snapshot with sleeping databases, whose synced files are moved too. */
+    public SnapshotReader install(Description description, Path file, List<Path> sleepers) throws IOException {
         if (!acceptance.accepts(file)) {
             throw new IOException("it belongs to another group, or to another incarnation of this one");
         }
@@ -138,6 +150,12 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
         }
         Files.move(file, Path.of(writer.getPath()).resolve(SnapshotFiles.FILE));
         writer.addFile(SnapshotFiles.FILE, description.file());
+        for (Path sleeper : sleepers) {
+            String name = sleeper.getFileName().toString();
+            writer.addFile(name, Description.ofSleeper(Files.size(sleeper)));
+            Files.move(sleeper, Path.of(writer.getPath()).resolve(name));
+        }
+        Folders.sync(Path.of(writer.getPath()));
         writer.saveMeta(description.meta());
         writer.close();
         SnapshotReader installed = openIfPresent(description);

@@ -25,7 +25,7 @@ public final class PartialSnapshot {
 
     private static final int CHECKSUM_BUFFER_BYTES = 1 << 18;
 
-    /** The sender's metadata for the snapshot and its single file. Equal metadata implies equal content. */
+    /** The sender's metadata for the snapshot and its main file. Equal metadata implies equal content. */
     public record Description(SnapshotMeta meta, LocalFileMeta file) {
         /** Describes a file by its length and checksum. */
         public static LocalFileMeta ofFile(long bytes, CRC32C checksum) {
@@ -35,8 +35,19 @@ public final class PartialSnapshot {
                     .build();
         }
 
+        /** Describes the file of a sleeping database, whose name and content vouch for each other, by its length. */
+        public static LocalFileMeta ofSleeper(long bytes) {
+            return LocalFileMeta.newBuilder()
+                    .setUserMeta(ByteString.copyFromUtf8(Long.toString(bytes)))
+                    .build();
+        }
+
         /** The file's length. */
         long bytes() throws IOException {
+            return bytesOf(file);
+        }
+
+        static long bytesOf(LocalFileMeta file) throws IOException {
             try {
                 return Long.parseLong(file.getUserMeta().toStringUtf8());
             } catch (NumberFormatException missing) {

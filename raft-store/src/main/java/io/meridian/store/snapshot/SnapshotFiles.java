@@ -13,6 +13,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.files.DiskSpace;
+import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.NodeClock;
@@ -36,7 +37,10 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves and loads a snapshot's single file, which has its own checksums because JRaft does not check content. */
+/**
+ * Saves and loads a snapshot: one file with the state, and a hard link to the file of each sleeping database. They have
+ * their own checksums, because JRaft does not check content.
+ */
 public final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
     public static final String FILE = "keyspace";
@@ -49,6 +53,8 @@ public final class SnapshotFiles {
     private final DiskSpace disk;
     private final ReplicaCounters counters;
     private final LongPredicate hasSpace;
+    private final ReplicaSleep sleep;
+    private final SnapshotSleepers sleepers;
     // The last snapshot saved or loaded.
     private volatile Size newest = new Size(0, 0);
     // The bytes of the snapshot being saved, until it becomes the newest and older ones are deleted.
@@ -61,7 +67,10 @@ public final class SnapshotFiles {
             DiskSpace disk,
             ReplicaCounters counters,
             LongPredicate hasSpace,
+            ReplicaSleep sleep,
             NodeClock nodeClock) {
+        this.sleep = sleep;
+        this.sleepers = new SnapshotSleepers(sleep);
         this.group = group;
         this.background = background;
         this.disk = disk;
@@ -81,6 +90,10 @@ public final class SnapshotFiles {
         public long fileBytesOf(long memory) {
             return memoryBytes == 0 ? memory : (long) ((double) fileBytes / memoryBytes * memory);
         }
+    }
+
+    public ReplicaSleep sleep() {
+        return sleep;
     }
 
     /** The size of the last snapshot saved or loaded; 0 if there is none. */
@@ -128,6 +141,9 @@ public final class SnapshotFiles {
             if (!writer.addFile(FILE, Description.ofFile(bytes, checksum))) {
                 throw new IOException("JRaft does not accept the file");
             }
+            // Closed early, because the walk retains old values.
+            state.close(cursor);
+            sleepers.save(cursor.keys().sleepers(), writer);
             newest = new Size(bytes, memoryBytes);
             counters.snapshotsSaved.increment();
             counters.hasSnapshotFailed.set(false);
@@ -209,7 +225,8 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Loads a state from a snapshot's directory; throws CorruptBytesException if it is damaged.
+     * Loads a state from a snapshot's directory; throws CorruptBytesException if it is damaged. The caller must hold
+     * the files of sleeping databases until the state is in place.
      *
      * @param progress receives the heap bytes loaded so far
      */
@@ -218,8 +235,9 @@ public final class SnapshotFiles {
         Path file = directory.resolve(FILE);
         try (InputStream in = Files.newInputStream(file);
                 ExecutorService newLoadPool = newLoadPool()) {
-            GroupState state = SnapshotReader.read(in, commands, newLoadPool, progress);
-            newest = new Size(Files.size(file), state.memoryBytes());
+            GroupState state = SnapshotReader.read(in, commands, newLoadPool, progress, sleep::sleepIfNoRoom);
+            sleepers.load(directory, state).forEach(stub -> sleep.repair().report(stub, "it is missing"));
+            newest = new Size(Files.size(file), state.residentBytes());
             counters.snapshotsLoaded.increment();
             LOG.info(
                     "group {} has loaded a snapshot of {} keys at index {} in {} ms",
@@ -228,6 +246,13 @@ public final class SnapshotFiles {
                     state.appliedIndex(),
                     (nodeClock.nanos() - started) / 1_000_000);
             return state;
+        }
+    }
+
+    /** Whether a snapshot file is complete only with the files of sleeping databases. */
+    public static boolean hasSleepers(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return SnapshotReader.hasSleepers(in);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,8 +108,29 @@ public final class SnapshotInbox {
         throw new IOException("its checksum is wrong");
     }
 
+    /** The folder for the received files of sleeping databases, after deleting all but these from it. */
+    Path sleepers(Set<String> wanted) throws IOException {
+        deleteSleepers(wanted);
+        return Files.createDirectories(sleepersFolder());
+    }
+
+    private Path sleepersFolder() {
+        return path.resolveSibling(path.getFileName() + "-sleeping");
+    }
+
+    private void deleteSleepers(Set<String> kept) throws IOException {
+        String[] names = sleepersFolder().toFile().list();
+        for (String name : names == null ? new String[0] : names) {
+            if (!kept.contains(name)) {
+                Files.deleteIfExists(sleepersFolder().resolve(name));
+            }
+        }
+    }
+
     /** Deletes the received part. */
     void clear() throws IOException {
+        deleteSleepers(Set.of());
+        Files.deleteIfExists(sleepersFolder());
         partial = null;
         Files.deleteIfExists(path);
     }

@@ -14,16 +14,22 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import io.meridian.store.time.NodeClock;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,11 +141,13 @@ final class SnapshotInstaller extends SnapshotCopier {
     }
 
     private SnapshotReader receive() throws IOException, InterruptedException {
-        Description description = requestDescription();
+        LocalSnapshotMetaTable table = requestMetadata();
+        Description description = new Description(table.getMeta(), table.getFileMeta(SnapshotFiles.FILE));
         SnapshotReader present = snapshots.openIfPresent(description);
         if (present != null) {
             return present;
         }
+        List<Path> sleepers = receiveSleepers(table);
         PartialSnapshot partial = inbox.partial(description);
         long started = nodeClock.nanos();
         long receivedBefore = partial.arrivedBytes();
@@ -160,12 +168,38 @@ final class SnapshotInstaller extends SnapshotCopier {
             file.force(true);
             inbox.requireIntact(partial, file);
         }
-        SnapshotReader installed = snapshots.install(description, partial.path());
+        SnapshotReader installed = snapshots.install(description, partial.path(), sleepers);
         inbox.clear();
         return installed;
     }
 
-    private Description requestDescription() throws IOException, InterruptedException {
+    private List<Path> receiveSleepers(LocalSnapshotMetaTable table) throws IOException, InterruptedException {
+        Map<String, Long> files = new TreeMap<>();
+        for (String name : table.listFiles()) {
+            if (SleepingKeys.isFileName(name)) {
+                files.put(name, Description.bytesOf(table.getFileMeta(name)));
+            }
+        }
+        SleeperTransfer.Sender source = (file, offset, length) -> {
+            CompletableFuture<SleeperTransfer.Answer> answer = new CompletableFuture<>();
+            request(
+                    file,
+                    offset,
+                    length,
+                    (status, data) -> answer.complete(new SleeperTransfer.Answer(status, data, nodeClock.nanos())));
+            return answer;
+        };
+        return files.isEmpty()
+                ? List.of()
+                : new SleeperTransfer(
+                                inbox,
+                                snapshots.sleeping(),
+                                source,
+                                table.getMeta().getLastIncludedIndex())
+                        .receive(files);
+    }
+
+    private LocalSnapshotMetaTable requestMetadata() throws IOException, InterruptedException {
         request(-1, Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, PartialSnapshot.CHUNK_BYTES);
         Answer answer = answers.take();
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(options);
@@ -174,10 +208,13 @@ final class SnapshotInstaller extends SnapshotCopier {
         }
         if (!table.loadFromIoBufferAsRemote(answer.data().asReadOnlyByteBuffer())
                 || !table.hasMeta()
-                || !table.listFiles().equals(Set.of(SnapshotFiles.FILE))) {
+                || !table.listFiles().stream()
+                        .filter(name -> !SleepingKeys.isFileName(name))
+                        .toList()
+                        .equals(List.of(SnapshotFiles.FILE))) {
             throw new IOException("its metadata does not describe a snapshot");
         }
-        return new Description(table.getMeta(), table.getFileMeta(SnapshotFiles.FILE));
+        return table;
     }
 
     private void receive(PartialSnapshot partial, FileChannel file) throws IOException, InterruptedException {
@@ -228,6 +265,11 @@ final class SnapshotInstaller extends SnapshotCopier {
     }
 
     private void request(int chunk, String file, long offset, int length) {
+        long now = nodeClock.nanos();
+        request(file, offset, length, (status, data) -> answers.add(new Answer(chunk, now, status, data)));
+    }
+
+    private void request(String file, long offset, int length, BiConsumer<Status, ByteString> then) {
         GetFileRequest request = GetFileRequest.newBuilder()
                 .setReaderId(readerId)
                 .setFilename(file)
@@ -235,12 +277,10 @@ final class SnapshotInstaller extends SnapshotCopier {
                 .setCount(length)
                 .setReadPartly(true)
                 .build();
-        long now = nodeClock.nanos();
         var _ = peers.getFile(sender, request, ANSWER_MILLIS_MAX, new RpcResponseClosureAdapter<GetFileResponse>() {
             @Override
             public void run(Status status) {
-                ByteString data = status.isOk() ? getResponse().getData() : ByteString.EMPTY;
-                answers.add(new Answer(chunk, now, status, data));
+                then.accept(status, status.isOk() ? getResponse().getData() : ByteString.EMPTY);
             }
         });
     }

@@ -4,6 +4,7 @@ package io.meridian.store.state;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
@@ -20,6 +21,7 @@ import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.ReadContext;
+import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.placement.KeyOwnership;
@@ -37,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +63,9 @@ public final class AppliedState {
     private final GroupWalks walks;
     private final EntryLock entryLock;
     private final ReadBatches reads;
+    private final ReadContext readContext;
     private final LongSupplier nanoTime;
+    private final StateMemory memory = new StateMemory();
     private final ClockOffsetHistory agreedClock = new ClockOffsetHistory();
 
     // Replaced, under the exclusive lock, when a snapshot is loaded.
@@ -68,7 +73,7 @@ public final class AppliedState {
     private volatile long appliedIndex;
     private volatile long visibleIndex;
     private volatile long incarnation;
-    private volatile long memoryBytes;
+
     private volatile long lastMillis;
     private volatile Map<Integer, AclUsers> users = Map.of();
     private volatile RemovalCounts removalCounts = RemovalCounts.NONE;
@@ -94,6 +99,7 @@ public final class AppliedState {
         this.nanoTime = nodeClock::nanos;
         this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::countOldValues);
         this.reads = new ReadBatches(nanoTime, random);
+        this.readContext = new QueryContext(this, clock);
         this.group = group;
         this.commands = commands;
         this.clock = clock;
@@ -132,8 +138,37 @@ public final class AppliedState {
         return agreedClock.aheadMillisAt(index);
     }
 
+    /** The heap bytes of the resident keys and values. */
     public long memoryBytes() {
-        return memoryBytes;
+        return memory.residentBytes();
+    }
+
+    public StateMemory memory() {
+        return memory;
+    }
+
+    /** Which databases are asleep. Only its methods that need no lock may be used. */
+    public Residency residency() {
+        return state.residency();
+    }
+
+    /** Sets how the applier wakes a database while it has released the lock. Call it before Raft starts. */
+    public void wakeWith(IntConsumer waker) {
+        entryLock.waker = waker;
+    }
+
+    /** Changes which databases are in memory, under the exclusive lock. The replicated state must stay the same. */
+    public <T> T change(Function<GroupState, T> action) {
+        long stamp = lock.lockExclusively();
+        try {
+            long before = state.residentBytes();
+            T result = action.apply(state);
+            memory.publish(state);
+            walks.resized(before, state.residentBytes());
+            return result;
+        } finally {
+            lock.unlockExclusive(stamp);
+        }
     }
 
     /** How many keys and fields have expired or been evicted since the replica was opened. */
@@ -220,19 +255,6 @@ public final class AppliedState {
         var _ = readCounters(group -> query.answer(group.view(database, 0, readContext)));
     }
 
-    /** Adds the heap bytes of each non-empty database to the map, by database id. */
-    public void addMemory(Map<Integer, Long> byDatabase) {
-        var _ = readCounters(group -> {
-            group.databases().forEach(database -> {
-                long bytes = group.memoryBytes(database);
-                if (bytes > 0) {
-                    byDatabase.merge(database, bytes, Long::sum);
-                }
-            });
-            return byDatabase;
-        });
-    }
-
     /** A database's modified ACL users, as of the last applied entry. */
     public AclUsers users(int database) {
         return users.getOrDefault(database, AclUsers.NONE);
@@ -309,24 +331,6 @@ public final class AppliedState {
         return view;
     }
 
-    private final ReadContext readContext = new ReadContext() {
-        @Override
-        public long nowMillis() {
-            return clock.millis();
-        }
-
-        @Override
-        public long settlingMillis() {
-            boolean isEntryDue = lock.isWriterWaiting() || visibleIndex > appliedIndex;
-            return isEntryDue ? Long.MAX_VALUE : GroupState.EXPIRY_GRACE_MILLIS;
-        }
-
-        @Override
-        public long seed() {
-            return AppliedState.this.seed();
-        }
-    };
-
     /** Like {@link #view}, but as of a given time, and only log entries settle expiry; see {@link GroupState}. */
     public NumberedView strictView(GroupState state, int database, int number, long millis) {
         return requireReadable(state).strictView(database, number, millis, seed());
@@ -369,7 +373,13 @@ public final class AppliedState {
             held.allowPauses(view, () -> read.equals(state) && !isLoading() && !isPartlyApplied);
         }
         try {
-            return query.on(view);
+            Reply reply = query.on(view);
+            return view.sawSleeper() ? Errors.ASLEEP : reply;
+        } catch (CommandException refused) {
+            if (view.sawSleeper()) {
+                return Errors.ASLEEP;
+            }
+            throw refused;
         } finally {
             onLookups.accept(view);
         }
@@ -449,8 +459,8 @@ public final class AppliedState {
     /** Updates the memory accounting of the running walk. Needs the exclusive lock. */
     private void countOldValues() {
         if (walks.isRunning()) {
-            memoryBytes = state.memoryBytes();
-            walks.applied(memoryBytes);
+            memory.publish(state);
+            walks.applied(state.residentBytes());
         }
     }
 
@@ -461,7 +471,7 @@ public final class AppliedState {
         lastMillis = state.epochMillis();
         appliedIndex = index;
         incarnation = state.incarnation();
-        memoryBytes = state.memoryBytes();
+        memory.publish(state);
         removalCounts = state.removalCounts();
         groupLevel = state.featureLevel();
         residences = state.ownerships();
@@ -482,7 +492,10 @@ public final class AppliedState {
     public boolean answerNow(PendingBatch waiting, long raftAppliedIndex, ScriptBudget scripts) {
         long stamp = lock.lockShared();
         try {
-            if (failure != null || isPartlyApplied || visibleIndex > appliedIndex) {
+            if (failure != null
+                    || isPartlyApplied
+                    || visibleIndex > appliedIndex
+                    || ReadBatches.needsSleeper(state, waiting)) {
                 return false;
             }
             long nowMillis = clock.millis();
@@ -517,7 +530,7 @@ public final class AppliedState {
                 return Optional.empty();
             }
             C cursor = begin.apply(state);
-            walks.begin(keys.apply(cursor), state.memoryBytes(), isPacedByClient);
+            walks.begin(keys.apply(cursor), state.residentBytes(), isPacedByClient);
             return Optional.of(cursor);
         } finally {
             lock.unlockExclusive(stamp);
@@ -567,7 +580,7 @@ public final class AppliedState {
             GroupState none = new GroupState(commands);
             none.replace(state);
             state = none;
-            memoryBytes = 0; // otherwise it would stay counted if the load fails
+            memory.publish(none); // otherwise it would stay counted if the load fails
             isLoading = true;
         } finally {
             lock.unlockExclusive(stamp);

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
+import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.DatabaseCursor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time iteration over one database of a replica, while entries continue to be applied. Not thread-safe.
@@ -12,6 +17,7 @@ import io.meridian.engine.apply.DatabaseCursor;
 public final class DatabaseWalk implements AutoCloseable {
     private final AppliedState state;
     private final DatabaseCursor cursor;
+    private @Nullable InputStream file;
     private volatile boolean isAborted;
     private volatile boolean isClosed;
 
@@ -28,7 +34,21 @@ public final class DatabaseWalk implements AutoCloseable {
     /** Fetches the next keys; returns false when none are left. Throws like {@link #check}. */
     public boolean take() {
         check();
-        return state.walks().take(cursor::take);
+        if (file == null) {
+            return state.walks().take(cursor::take);
+        }
+        try {
+            return cursor.takeFromFile();
+        } catch (IOException | UncheckedIOException | CorruptBytesException unusable) {
+            throw new IllegalStateException(
+                    "the file of the sleeping database is unusable: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    /** Sets the file from which a sleeping database is read. The walk closes it. */
+    public void readFrom(InputStream in) throws IOException {
+        file = in;
+        cursor.readFrom(in);
     }
 
     /** The approximate bytes of old values that the walk retains. */
@@ -62,5 +82,12 @@ public final class DatabaseWalk implements AutoCloseable {
     public void close() {
         state.walks().end(cursor.keys(), cursor::close);
         isClosed = true;
+        try {
+            if (file != null) {
+                file.close();
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }

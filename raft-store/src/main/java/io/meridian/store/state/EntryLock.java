@@ -6,6 +6,7 @@ import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.store.lock.GroupLock;
 import io.meridian.store.lock.RecentWriters;
 import io.meridian.store.memory.GroupWalks;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -25,6 +26,9 @@ final class EntryLock implements ReaderGate {
     private final RecentWriters writers;
     private final LongSupplier nanoTime;
     private final Runnable beforeYield;
+
+    /** Wakes a sleeping database; called without the lock. */
+    volatile IntConsumer waker = _ -> {};
 
     private long stamp;
     private long heldSinceNanos;
@@ -72,6 +76,7 @@ final class EntryLock implements ReaderGate {
 
     void beforeSection(Section section) {
         boolean changesOnlyByItems = section instanceof Section.Writes
+                || section instanceof Section.Wake
                 || section instanceof Section.Budget
                 || section instanceof Section.DatabaseBudget
                 || section instanceof Section.ScriptLimit
@@ -116,6 +121,21 @@ final class EntryLock implements ReaderGate {
             walks.awaitBudget();
             lock();
             waitedNanos += heldSinceNanos - now;
+        }
+    }
+
+    @Override
+    public void wake(int database) {
+        long sinceNanos = nanoTime.getAsLong();
+        beforeYield.run();
+        unlock();
+        try {
+            waker.accept(database);
+        } finally {
+            lock();
+            // What this thread allocated meanwhile has been accounted for.
+            walks.beginEntry(0);
+            waitedNanos += heldSinceNanos - sinceNanos;
         }
     }
 

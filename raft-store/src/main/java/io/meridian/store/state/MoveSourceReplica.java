@@ -1,27 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.Layout;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A replica as the source of a move. Thread-safe; each call may block while an entry is applied. */
 public final class MoveSourceReplica {
     private final AppliedState state;
     private final LongSupplier freeBytes;
+    private final Sleepers sleepers;
 
-    public MoveSourceReplica(AppliedState state, LongSupplier freeBytes) {
+    public MoveSourceReplica(AppliedState state, LongSupplier freeBytes, Sleepers sleepers) {
+        this.sleepers = sleepers;
         this.state = state;
         this.freeBytes = freeBytes;
     }
 
     /**
      * Starts reading the keys of a database that a new layout assigns to another group. Close the result within
-     * {@link #with}.
+     * {@link #with}. A sleeping database wakes, on this replica only, and stays awake until then.
+     *
+     * @throws CommandException if it cannot wake
      */
     public OutboundKeys begin(int database, Layout from, Layout to, String target) {
-        return state.read(group -> group.beginOutboundKeys(database, from, to, target));
+        while (true) {
+            Optional<OutboundKeys> started =
+                    state.read(group -> group.residency().stubOf(database) == null
+                            ? Optional.of(group.beginOutboundKeys(database, from, to, target))
+                            : Optional.empty());
+            if (started.isPresent()) {
+                return started.get();
+            }
+            CompletableFuture<Reply.@Nullable Failure> woken = new CompletableFuture<>();
+            sleepers.whenAwake(database, woken::complete);
+            Reply.Failure failure = woken.join();
+            if (failure != null) {
+                throw new CommandException(failure);
+            }
+        }
     }
 
     /** Runs an action under the group's shared lock, passing it the group time of the last entry. */

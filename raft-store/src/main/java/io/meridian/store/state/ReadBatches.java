@@ -30,17 +30,34 @@ final class ReadBatches {
     int answerNext(GroupState state, List<PendingBatch> batches, int from, EntryCursor entry) {
         int next = from;
         while (next < batches.size() && batches.get(next).isReadOnly()) {
-            answer(state, batches.get(next++), entry.index(), entry.epochMillis(), entry.piggybackedScripts());
+            answer(state, batches.get(next++), entry.index(), entry.epochMillis(), entry.piggybackedScripts(), true);
         }
         return next;
     }
 
+    /** Whether a batch reads a database that has fallen asleep since the batch was admitted. */
+    static boolean needsSleeper(GroupState state, PendingBatch waiting) {
+        return state.residency().sleepingCount() > 0
+                && waiting.batch.items().stream()
+                        .anyMatch(item -> state.residency().stubOf(item.database()) != null);
+    }
+
     /**
-     * Runs a read-only batch, under the shared or the exclusive lock.
+     * Runs a read-only batch under the shared lock.
      *
      * @param scripts accumulates the work of the scripts run here
      */
     void answer(GroupState state, PendingBatch waiting, long index, long nowMillis, ScriptBudget scripts) {
+        answer(state, waiting, index, nowMillis, scripts, false);
+    }
+
+    private void answer(
+            GroupState state,
+            PendingBatch waiting,
+            long index,
+            long nowMillis,
+            ScriptBudget scripts,
+            boolean isInEntry) {
         List<CommandBatch.Item> items = waiting.batch.items();
         Reply[] replies = new Reply[items.size()];
         ReplyBudget budget = new ReplyBudget();
@@ -49,9 +66,15 @@ final class ReadBatches {
             CommandBatch.Item item = items.get(i);
             Query query = Objects.requireNonNull(item.query(), "a write in a read-only batch");
             scripts.limit(item.database(), waiting.batch.accounts().scriptSteps(item.database()));
+            if (isInEntry) {
+                state.residency().enter(item.database(), true);
+            }
             NumberedView view = state.view(item.database(), item.number(), nowMillis, random.nextLong())
                     .countedWith(scripts);
             replies[i] = timer.read(i, budget, query, view);
+            if (isInEntry) {
+                state.residency().leave();
+            }
         }
         waiting.replies = replies;
         waiting.times = timer.times();

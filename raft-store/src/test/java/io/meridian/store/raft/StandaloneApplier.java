@@ -1,20 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.raft;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.StoreEnvironment;
 import io.meridian.store.files.DiskSpace;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.files.StoreException;
 import io.meridian.store.memory.WalkBudget;
+import io.meridian.store.sleep.PeerCopies;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.EffectListeners;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** An applier without Raft, for tests that play JRaft's part. Snapshots are written on the test's thread. */
 public final class StandaloneApplier {
@@ -41,9 +51,43 @@ public final class StandaloneApplier {
                 state,
                 counters,
                 new SnapshotFiles(
-                        "here/0", background, new DiskSpace(disk, 0), counters, _ -> true, NodeClock.ofSystem()),
+                        "here/0",
+                        background,
+                        new DiskSpace(disk, 0),
+                        counters,
+                        _ -> true,
+                        sleep(disk),
+                        NodeClock.ofSystem()),
                 new AppliedWaiters(),
                 new EffectListeners(),
                 NodeClock.ofSystem());
+    }
+
+    private ReplicaSleep sleep(Path disk) throws IOException {
+        PeerCopies none = new PeerCopies() {
+            @Override
+            public List<String> nodes() {
+                return List.of();
+            }
+
+            @Override
+            public boolean fetch(String node, SleepingKeys stub, Consumer<Bytes> out) {
+                return false;
+            }
+        };
+        SleepScheduler node = new SleepScheduler(
+                "a",
+                AllCommands.TABLE.values(),
+                new DiskSpace(disk, 0),
+                () -> Long.MAX_VALUE,
+                () -> Long.MAX_VALUE,
+                NodeClock.ofSystem());
+        try {
+            ReplicaFolder folder =
+                    ReplicaFolder.open(Files.createTempDirectory(disk, "replica"), "test", "a", "here/0", List.of("a"));
+            return new ReplicaSleep("here/0", folder, state, node, none);
+        } catch (StoreException unusable) {
+            throw new IOException(unusable);
+        }
     }
 }

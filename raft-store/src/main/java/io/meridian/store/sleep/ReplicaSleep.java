@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.sleep;
+
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.keyspace.Residency;
+import io.meridian.engine.keyspace.Residency.Candidate;
+import io.meridian.engine.keyspace.Residency.Departure;
+import io.meridian.store.common.Callbacks;
+import io.meridian.store.files.DiskSpace;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.state.AppliedState;
+import io.meridian.store.state.StateMemory;
+import io.meridian.store.time.NodeClock;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts one replica's databases to sleep and wakes them. Thread-safe.
+ *
+ * <p>The disk is used without the group's lock, which is taken only to swap keys and stub. Methods that block must be
+ * called without any group's lock.
+ */
+public final class ReplicaSleep implements Residency.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSleep.class);
+
+    /** Keys that a move has brought, and that nobody uses, sleep after this long. */
+    private static final long UNUSED_MILLIS = 5_000;
+
+    /** A database that has just woken stays this long, so that the commands that wait for it can run. */
+    private static final long WOKEN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How much the replica grows between two checks of the node's memory. */
+    private static final long CHECK_BYTES = 64 << 10;
+
+    private final String group;
+
+    private final AppliedState state;
+    private final SleepScheduler node;
+    private final DiskSpace disk;
+    private final NodeClock clock;
+    private final SleepFolder folder;
+    private final SleepRepair repair;
+    private final Map<Integer, Wake> wakes = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> wokenNanos = new ConcurrentHashMap<>();
+    private final Set<Integer> queuedIdle = ConcurrentHashMap.newKeySet();
+    private final AtomicLong unsavedBytes = new AtomicLong();
+    private volatile boolean isClosed;
+    // Guarded by the monitor.
+    private int reviewPosition;
+    // Applier thread only.
+    private long checkedBytes;
+
+    /** A wake that one thread performs and others wait for. Its result is the error for clients, or null. */
+    private record Wake(AtomicBoolean isClaimed, CompletableFuture<Reply.@Nullable Failure> result) {}
+
+    public ReplicaSleep(
+            String group, ReplicaFolder replicaFolder, AppliedState state, SleepScheduler node, PeerCopies peers) {
+        this.group = group;
+
+        this.state = state;
+        this.node = node;
+        this.disk = node.disk;
+        this.clock = node.clock;
+        this.folder = new SleepFolder(
+                replicaFolder.sleeping(), database -> state.residency().fileOf(database), clock);
+        this.repair = new SleepRepair(group, replicaFolder, this, node, peers);
+    }
+
+    /** Joins the node's scheduler, and starts to serve the state. */
+    public void open() {
+        var _ = state.change(held -> {
+            held.residency().host(this);
+            return held;
+        });
+        state.wakeWith(this::wakeForEntry);
+        node.add(this);
+    }
+
+    public void close() {
+        isClosed = true;
+        node.remove(this);
+    }
+
+    boolean isStopped() {
+        return isClosed || state.failure() != null || state.isPaused();
+    }
+
+    public SleepFolder folder() {
+        return folder;
+    }
+
+    public SleepRepair repair() {
+        return repair;
+    }
+
+    StateMemory memory() {
+        return state.memory();
+    }
+
+    /** A database's stub; null unless it is asleep. Never blocks. */
+    public @Nullable SleepingKeys stubOf(int database) {
+        return state.residency().stubOf(database);
+    }
+
+    /** The stubs of all sleeping databases, in ascending order of id. */
+    public List<SleepingKeys> sleepers() {
+        return state.read(held -> held.residency().sleepers());
+    }
+
+    /** The bytes that have gone to sleep, or were dropped while asleep. A snapshot subtracts those that it covers. */
+    public AtomicLong unsavedBytes() {
+        return unsavedBytes;
+    }
+
+    @Override
+    public long sleepBytesMax(int database) {
+        return node.ruleOf(database).bytesMax();
+    }
+
+    @Override
+    public void released(SleepingKeys file, boolean isDropped) {
+        folder.release(file, !isDropped);
+        if (isDropped) {
+            unsavedBytes.addAndGet(file.bytes());
+        }
+    }
+
+    @Override
+    public void expectWrite(int database) {
+        var _ = wake(database);
+    }
+
+    /** Advances the clock, and examines the next few databases for idleness. Call it on every tick. */
+    public void tick() {
+        wokenNanos.values().removeIf(nanos -> clock.nanos() - nanos > WOKEN_NANOS);
+        state.inspectSoon(this::review);
+    }
+
+    private synchronized void review(GroupState held) {
+        long now = node.millis();
+        held.useClock().millis(now);
+        reviewPosition = held.databases().forEachInSlice(reviewPosition, database -> {
+            Candidate candidate = held.residency().review(database);
+            if (candidate != null && isIdle(candidate, now) && queuedIdle.add(database)) {
+                node.writer.execute(() -> {
+                    Callbacks.run(() -> sleepIfUnusedSince(candidate));
+                    queuedIdle.remove(database);
+                });
+            }
+        });
+        state.memory().publishSleepable(held);
+    }
+
+    private boolean isIdle(Candidate candidate, long nowMillis) {
+        long idleMillis = node.ruleOf(candidate.database()).idleMillis();
+        return nowMillis - candidate.usedMillis()
+                >= (candidate.isUnused() ? Math.min(idleMillis, UNUSED_MILLIS) : idleMillis);
+    }
+
+    /** Deletes unused files, and retries repairs. It blocks on the disk. Single-threaded. */
+    public void diskTick() {
+        folder.deleteUnused(disk.isShort());
+        repair.tick();
+    }
+
+    void forEachCandidate(Consumer<Candidate> action) {
+        if (memory().sleepableBytes() > 0 && !isStopped()) {
+            state.inspect(held -> held.residency().forEachCandidate(action));
+        }
+    }
+
+    /**
+     * Puts a database to sleep now, whatever its rule says; blocks meanwhile.
+     *
+     * @return why it stays awake; empty if it is asleep
+     */
+    public Optional<String> sleep(int database) {
+        return sleep(database, null, false);
+    }
+
+    void sleepIfUnusedSince(Candidate candidate) {
+        var _ = sleep(candidate.database(), candidate, false);
+    }
+
+    /** Returns whether the database is asleep now. */
+    boolean sleepForRoom(int database) {
+        Long since = wokenNanos.get(database);
+        if (since != null) {
+            LockSupport.parkNanos(WOKEN_NANOS - (clock.nanos() - since));
+        }
+        return sleep(database, null, true).isEmpty();
+    }
+
+    /**
+     * @param idle the database as it was found idle, if it must not have been used since
+     * @param isUrgent whether the file may take the space that the disk keeps for writes
+     */
+    private Optional<String> sleep(int database, @Nullable Candidate idle, boolean isUrgent) {
+        if (isStopped()) {
+            return Optional.of("the replica has stopped");
+        }
+        try (var _ = folder.hold(database)) {
+            Departure departure = state.read(
+                            held -> Optional.ofNullable(held.residency().beginSleep(database)))
+                    .orElse(null);
+            if (departure == null) {
+                return stubOf(database) != null
+                        ? Optional.empty()
+                        : Optional.of("it has no keys here, is in use, or its group is below feature level 3");
+            }
+            if (idle != null && !departure.canLeaveIfIdleSince(idle.usedMillis())) {
+                return Optional.of("it is in use");
+            }
+            SleepingKeys stub = fileFor(database, departure, isUrgent).orElse(null);
+            if (stub != null
+                    && state.change(held -> (idle == null || departure.canLeaveIfIdleSince(idle.usedMillis()))
+                            && held.residency().finishSleep(departure, stub))) {
+                node.sleeps.increment();
+                unsavedBytes.addAndGet(stub.bytes());
+                LOG.debug("group {}: database {} is asleep, with {} bytes", group, database, stub.bytes());
+                return Optional.empty();
+            }
+            if (stub != null) {
+                folder.release(stub, false);
+            }
+            return stubOf(database) != null ? Optional.empty() : Optional.of("its keys are being changed or moved");
+        } catch (IOException failed) {
+            if (node.recordFailedWrite()) {
+                LOG.warn("group {}: database {} stays in memory: {}", group, database, failed.toString());
+            }
+            return Optional.of("its file cannot be written: " + failed.getMessage());
+        }
+    }
+
+    /** An intact file with the database's keys, written unless there is one; empty if they change meanwhile. */
+    private Optional<SleepingKeys> fileFor(int database, Departure departure, boolean isUrgent) throws IOException {
+        SleepingKeys known = departure.file();
+        // The keys in memory may be the last good copy.
+        if (known != null && folder.problemWith(known).isEmpty()) {
+            return Optional.of(known);
+        }
+        requireSpace(departure.bytes(), isUrgent);
+        return folder.write(
+                database,
+                out -> SleepFile.write(departure, step -> !isClosed && state.read(_ -> step.getAsBoolean()), out));
+    }
+
+    private void requireSpace(long bytes, boolean isUrgent) throws IOException {
+        if (!(isUrgent ? disk.hasSpaceForSnapshot(bytes) : disk.hasSpaceToReceive(bytes, false))) {
+            throw new IOException("too little space is left on the disk");
+        }
+    }
+
+    /** Writes the file of a resident database that may hold these keys, and leaves the database awake. */
+    void writeCopy(SleepingKeys wanted) throws IOException {
+        Optional<Departure> departure =
+                state.read(held -> Optional.ofNullable(held.residency().beginSleep(wanted.database())));
+        if (departure.isPresent() && departure.get().stub(wanted.digest()).equals(wanted)) {
+            fileFor(wanted.database(), departure.get(), false).ifPresent(file -> folder.release(file, true));
+        }
+    }
+
+    /**
+     * Puts a database of a snapshot that is being loaded to sleep, if it may sleep and the node has no room for it. The
+     * caller must hold all files.
+     */
+    public void sleepIfNoRoom(GroupState loading, int database) {
+        long bytes = loading.memoryBytes(database);
+        // The state that is being replaced still counts, so both fit meanwhile.
+        if (bytes < Residency.SLEEP_BYTES_MIN
+                || bytes > sleepBytesMax(database)
+                || !node.exceedsLimit(loading.residentBytes() + bytes)) {
+            return;
+        }
+        try {
+            requireSpace(bytes, true);
+            Departure departure = loading.residency().beginSleep(database);
+            if (departure != null) {
+                folder.write(database, out -> SleepFile.write(departure, BooleanSupplier::getAsBoolean, out))
+                        .filter(stub -> loading.residency().finishSleep(departure, stub))
+                        .ifPresent(_ -> unsavedBytes.addAndGet(bytes));
+            }
+        } catch (IOException failed) {
+            LOG.warn("group {}: database {} stays in memory: {}", group, database, failed.toString());
+        }
+    }
+
+    /** Blocks while the node is over its memory limit and databases can sleep. Call it after each entry. */
+    public void afterEntry() {
+        long bytes = memory().residentBytes();
+        if (bytes - checkedBytes < CHECK_BYTES) {
+            checkedBytes = Math.min(checkedBytes, bytes);
+            return;
+        }
+        node.makeRoom(this::isStopped);
+        checkedBytes = memory().residentBytes();
+    }
+
+    /** Wakes a database in the background. The result is the error for clients if it stays asleep, otherwise null. */
+    public CompletableFuture<Reply.@Nullable Failure> wake(int database) {
+        if (stubOf(database) == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Wake fresh = new Wake(new AtomicBoolean(), new CompletableFuture<>());
+        Wake running = wakes.putIfAbsent(database, fresh);
+        if (running == null) {
+            node.wakers.execute(() -> perform(database, fresh, false));
+        }
+        return (running == null ? fresh : running).result;
+    }
+
+    /** Whether a wake has been requested and has not ended. */
+    public boolean isAnyWaking() {
+        return !wakes.isEmpty();
+    }
+
+    /** Wakes a database that the current entry needs, on the applier's thread unless another is already at it. */
+    private void wakeForEntry(int database) {
+        long startedNanos = clock.nanos();
+        while (stubOf(database) != null) {
+            Wake wake = wakes.computeIfAbsent(database, _ -> new Wake(new AtomicBoolean(), new CompletableFuture<>()));
+            boolean isOwn = !wake.isClaimed.get();
+            perform(database, wake, true);
+            Reply.Failure failure = wake.result.join();
+            if (failure != null && isOwn && !repair.awaitRetry(database, startedNanos)) {
+                throw new WakeException(failure);
+            }
+        }
+    }
+
+    private void perform(int database, Wake wake, boolean isRequired) {
+        if (!wake.isClaimed.compareAndSet(false, true)) {
+            return;
+        }
+        Reply.Failure failure = null;
+        try {
+            wakeNow(database, isRequired);
+        } catch (WakeException refused) {
+            failure = refused.reply();
+        } catch (RuntimeException | Error broken) { // The commands that wait must get an answer.
+            LOG.error("group {}: database {} could not be woken", group, database, broken);
+            failure = Reply.Failure.internalError(broken);
+        }
+        wakes.remove(database, wake);
+        wake.result.complete(failure);
+    }
+
+    private void wakeNow(int database, boolean isRequired) {
+        long startedNanos = clock.nanos();
+        // A snapshot install may replace the stub meanwhile.
+        for (SleepingKeys stub = stubOf(database); stub != null; stub = stubOf(database)) {
+            repair.requireNotGivenUp(stub);
+            long bytes = stub.bytes();
+            if (!node.reserve(bytes, isRequired, this::isStopped)) {
+                throw new WakeException(FailureKind.OOM.failure("the database is asleep, and node " + node.self
+                        + " has no memory for its " + bytes + " bytes"));
+            }
+            try {
+                Residency.Loaded loaded = load(stub);
+                if (state.change(held -> finishWake(held, loaded))) {
+                    node.wakeMicros().add((clock.nanos() - startedNanos) / 1_000);
+                    return;
+                }
+            } catch (WakeException failed) {
+                if (stub.equals(stubOf(database))) {
+                    throw failed;
+                }
+            } finally {
+                node.release(bytes);
+            }
+        }
+    }
+
+    private boolean finishWake(GroupState held, Residency.Loaded loaded) {
+        held.useClock().millis(node.millis());
+        wokenNanos.put(loaded.stub().database(), clock.nanos());
+        return held.residency().finishWake(loaded);
+    }
+
+    /** Reads a database's keys, from a peer's copy if the file is unusable; throws {@link WakeException}. */
+    @Override
+    public Residency.Loaded load(SleepingKeys stub) {
+        try {
+            return read(stub);
+        } catch (IOException | CorruptBytesException unusable) {
+            repair.replace(stub, SleepFolder.describe(unusable));
+        }
+        try {
+            return read(stub);
+        } catch (IOException | CorruptBytesException unusable) {
+            throw repair.giveUp(stub, SleepFolder.describe(unusable));
+        }
+    }
+
+    private Residency.Loaded read(SleepingKeys stub) throws IOException {
+        try (InputStream in = folder.open(stub)) {
+            return SleepFile.read(in, stub, state.residency(), node.types, node.decoders);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.sleep;
+
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.KeyNeeds;
+import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Sleepers;
+import io.meridian.store.common.Callbacks;
+import io.meridian.store.common.StoreContext;
+import io.meridian.store.propose.Batcher;
+import io.meridian.store.propose.Proposal.PendingBatch;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parks a leader's batches until the databases that they need are awake, so that no entry waits for the disk and delays
+ * the others. Later batches of the same origin wait behind a parked one. Thread-safe.
+ */
+public final class SleepGate implements Sleepers {
+    private static final CompletableFuture<Reply.@Nullable Failure> AWAKE = CompletableFuture.completedFuture(null);
+
+    private final StoreContext context;
+    private final CommandTable commands;
+    private final ReplicaSleep sleep;
+    private final Batcher batcher;
+    private final LongFunction<@Nullable String> refusal;
+
+    // By origin: completes once its last parked batch has been passed on.
+    private final Map<Long, CompletableFuture<?>> parked = new ConcurrentHashMap<>();
+    private final AtomicLong parkedBytes = new AtomicLong();
+    // The databases that are waking here, and whose wake the other replicas have been told of.
+    private final Set<Integer> announced = ConcurrentHashMap.newKeySet();
+
+    /** @param refusal why a batch of an epoch is rejected now; null if it is not */
+    public SleepGate(
+            StoreContext context, ReplicaSleep sleep, Batcher batcher, LongFunction<@Nullable String> refusal) {
+        this.context = context;
+        this.commands = context.commands();
+        this.sleep = sleep;
+        this.batcher = batcher;
+        this.refusal = refusal;
+    }
+
+    @Override
+    public boolean isAsleep(int database) {
+        return sleep.stubOf(database) != null;
+    }
+
+    @Override
+    public void whenAwake(int database, Consumer<Reply.@Nullable Failure> then) {
+        var _ = sleep.wake(database).thenAccept(failure -> Callbacks.run(() -> then.accept(failure)));
+    }
+
+    @Override
+    public void announceWrite(int database) {
+        if (batcher.isLeading()
+                && isAsleep(database)
+                && sleep.repair().problemOf(database).isEmpty()
+                && announced.add(database)) {
+            whenAwake(database, _ -> announced.remove(database));
+            // The other replicas wake it meanwhile, and not only once the write has arrived.
+            batcher.add(new Section.Wake(database), null);
+        }
+    }
+
+    /** See {@code Replica.submit}. The calls for one origin must not overlap. */
+    public void submit(CommandBatch batch, CommandBatch.Completion completion) {
+        PendingBatch waiting =
+                new PendingBatch(batch, completion, context.clock().nanos());
+        Set<Integer> needed = sleep.memory().sleepingCount() > 0 && batcher.isLeading()
+                ? KeyNeeds.sleepersOf(batch, this::isAsleep, commands)
+                : Set.of();
+        CompletableFuture<?> before = parked.isEmpty() ? null : parked.get(batch.origin());
+        if (before == null && needed.isEmpty()) {
+            batcher.submit(waiting, refusal.apply(batch.epoch()));
+        } else if (parkedBytes.get() >= context.tuning().waitingBytesMax()) {
+            batcher.submit(waiting, "busy");
+        } else {
+            park(waiting, needed, before == null ? AWAKE : before);
+        }
+    }
+
+    private void park(PendingBatch waiting, Set<Integer> needed, CompletableFuture<?> before) {
+        CommandBatch batch = waiting.batch;
+        // The origin changes both when it sends the batch again.
+        int attempt = batch.attempt();
+        long epoch = batch.epoch();
+        parkedBytes.addAndGet(waiting.bytes);
+        CompletableFuture<Reply.@Nullable Failure> awake = AWAKE;
+        for (int database : needed) {
+            announceWrite(database);
+            awake = awake.thenCombine(sleep.wake(database), (first, second) -> first != null ? first : second);
+        }
+        CompletableFuture<?> passed = awake.thenAcceptBoth(before, (failure, _) -> {
+            parkedBytes.addAndGet(-waiting.bytes);
+            Callbacks.run(() -> batcher.submit(
+                    failure == null ? waiting : rejection(waiting, attempt, failure), refusal.apply(epoch)));
+        });
+        parked.put(batch.origin(), passed);
+        var _ = passed.whenComplete((_, _) -> parked.remove(batch.origin(), passed));
+    }
+
+    /** The batch's place must still be taken, so that no later one overtakes it. */
+    private PendingBatch rejection(PendingBatch waiting, int attempt, Reply.Failure failure) {
+        CommandBatch placeholder = CommandBatch.rejection(
+                waiting.batch.origin(),
+                waiting.batch.sequence(),
+                failure.line().substring(failure.kind().prefix().length()));
+        placeholder.attempt(attempt);
+        return new PendingBatch(placeholder, waiting.completion, context.clock().nanos());
+    }
+}

@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.sleep;
+
+import io.meridian.engine.keyspace.Residency.Candidate;
+import io.meridian.engine.value.ValueTypes;
+import io.meridian.store.common.Callbacks;
+import io.meridian.store.common.DaemonThreads;
+import io.meridian.store.common.Histogram;
+import io.meridian.store.files.DiskSpace;
+import io.meridian.store.state.StateMemory;
+import io.meridian.store.time.NodeClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Keeps the resident databases of all groups of a node within its memory limit, by putting the least recently used ones
+ * to sleep. It also has the threads, rules and statistics that the replicas share. Thread-safe.
+ */
+public final class SleepScheduler {
+    /** Above the first share of the limit, databases sleep in the background until the second is reached. */
+    private static final int SHORT_PERCENT = 90;
+
+    private static final int RELIEVED_PERCENT = 80;
+
+    /** Until the limit itself is reached, only a database that has been idle this long sleeps early. */
+    private static final long IDLE_MILLIS_MIN = 5_000;
+
+    /** A wake may exceed the limit if nothing else can sleep, up to this share of the heap. */
+    private static final int HEAP_PERCENT_MAX = 80;
+
+    /** After a file could not be written, no database counts as able to sleep for this long. */
+    private static final long FAILED_MILLIS = 5_000;
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+
+    /** Writes the files of idle databases. */
+    final Executor writer = threads("meridian-sleep", 1);
+
+    /** Reads files. There are several, so that a large database does not delay small ones. */
+    final Executor wakers = threads("meridian-wake", Math.max(4, CORES));
+
+    final Executor decoders = threads("meridian-wake-decode", CORES);
+
+    /** Fetches good copies of damaged files in the background. */
+    final Executor repairer = threads("meridian-sleep-repair", 1);
+
+    /** Sends files to peers. It never waits for a peer itself. */
+    final Executor sender = threads("meridian-sleep-send", 1);
+
+    final String self;
+    final ValueTypes types;
+    final DiskSpace disk;
+    final NodeClock clock;
+
+    final LongAdder sleeps = new LongAdder();
+    final LongAdder repairs = new LongAdder();
+    private final Histogram wakeMicros = new Histogram();
+
+    private final LongSupplier limitBytes;
+    private final LongSupplier heapBytes;
+
+    private final long openedNanos;
+    private final List<ReplicaSleep> replicas = new CopyOnWriteArrayList<>();
+    private final ReentrantLock makingRoom = new ReentrantLock(true);
+    private final AtomicBoolean isRelieving = new AtomicBoolean();
+    // The bytes of the databases that are being loaded.
+    private final AtomicLong reservedBytes = new AtomicLong();
+    private volatile IntFunction<SleepRule> rules = _ -> SleepRule.NEVER;
+    private volatile long failedMillis = -FAILED_MILLIS;
+    private volatile long nextReliefMillis;
+
+    private record Victim(ReplicaSleep replica, Candidate database) {}
+
+    /**
+     * @param self the node's name
+     * @param limitBytes {@code limits.maxmemory}
+     * @param heapBytes the node's share of the heap
+     */
+    public SleepScheduler(
+            String self,
+            ValueTypes types,
+            DiskSpace disk,
+            LongSupplier limitBytes,
+            LongSupplier heapBytes,
+            NodeClock clock) {
+        this.self = self;
+        this.types = types;
+        this.disk = disk;
+        this.limitBytes = limitBytes;
+        this.heapBytes = heapBytes;
+        this.clock = clock;
+        this.openedNanos = clock.nanos();
+    }
+
+    /** Idle threads exit, so they need no shutdown. Each queue has at most one task for each database or peer. */
+    private static Executor threads(String name, int count) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /**
+     * Sets the rules by database id; until then nothing sleeps. They are consulted again and again, under a group's
+     * lock, so they must be fast and may change.
+     */
+    public void rules(IntFunction<SleepRule> byDatabase) {
+        rules = byDatabase;
+    }
+
+    SleepRule ruleOf(int database) {
+        return rules.apply(database);
+    }
+
+    /** The clock by which databases count as idle. */
+    long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - openedNanos);
+    }
+
+    void add(ReplicaSleep replica) {
+        replicas.add(replica);
+    }
+
+    void remove(ReplicaSleep replica) {
+        replicas.remove(replica);
+    }
+
+    private long sum(ToLongFunction<StateMemory> figure) {
+        long sum = 0;
+        for (ReplicaSleep replica : replicas) {
+            sum += figure.applyAsLong(replica.memory());
+        }
+        return sum;
+    }
+
+    /** The heap bytes of all replicas' keys and values. */
+    public long residentBytes() {
+        return sum(StateMemory::residentBytes);
+    }
+
+    /** The heap bytes that the sleeping databases would take. */
+    public long sleepingBytes() {
+        return sum(StateMemory::sleepingBytes);
+    }
+
+    /** The number of sleeping databases; one that is split counts in each of its groups. */
+    public long sleepingCount() {
+        return sum(StateMemory::sleepingCount);
+    }
+
+    /** The number of sleeping databases whose files are known to be unusable. */
+    public long damagedCount() {
+        return replicas.stream()
+                .mapToLong(replica -> replica.repair().damagedCount())
+                .sum();
+    }
+
+    /** How often a database has been put to sleep. */
+    public long sleeps() {
+        return sleeps.sum();
+    }
+
+    /** How many damaged files have been replaced. */
+    public long repairs() {
+        return repairs.sum();
+    }
+
+    /** The duration of each wake. */
+    public Histogram wakeMicros() {
+        return wakeMicros;
+    }
+
+    /**
+     * The resident bytes that do not count against the limit, because those databases sleep when the memory is needed.
+     * The largest one in use does count, so that no database outgrows the memory that it can get.
+     */
+    public long reclaimableBytes() {
+        long sleepable = 0;
+        long largest = 0;
+        for (ReplicaSleep replica : replicas) {
+            sleepable += replica.memory().sleepableBytes();
+            largest = Math.max(largest, replica.memory().largestSleepableBytes());
+        }
+        return sleepable == 0 || !canWrite() ? 0 : Math.max(0, sleepable - largest);
+    }
+
+    private boolean canWrite() {
+        return millis() - failedMillis >= FAILED_MILLIS;
+    }
+
+    /** Records that a database stays awake because its file could not be written; returns whether that is news. */
+    boolean recordFailedWrite() {
+        boolean isFirst = millis() - failedMillis >= 12 * FAILED_MILLIS || failedMillis < 0;
+        failedMillis = millis();
+        return isFirst;
+    }
+
+    private long limit() {
+        return Math.min(limitBytes.getAsLong(), heapLimit());
+    }
+
+    private long heapLimit() {
+        return heapBytes.getAsLong() / 100 * HEAP_PERCENT_MAX;
+    }
+
+    /** Whether the resident databases, those that are waking and this many more bytes exceed the limit. */
+    boolean exceedsLimit(long bytes) {
+        return residentBytes() + reservedBytes.get() + bytes > limit();
+    }
+
+    /** Starts putting databases to sleep if memory is getting short. Call it on every tick. */
+    public void tick() {
+        if (residentBytes() > limit() / 100 * SHORT_PERCENT
+                && sum(StateMemory::sleepableBytes) > 0
+                && millis() >= nextReliefMillis
+                && isRelieving.compareAndSet(false, true)) {
+            writer.execute(() -> {
+                Callbacks.run(this::relieve);
+                nextReliefMillis = millis() + IDLE_MILLIS_MIN / 5;
+                isRelieving.set(false);
+            });
+        }
+    }
+
+    private void relieve() {
+        for (Victim victim : leastRecentlyUsed()) {
+            if (residentBytes() <= limit() / 100 * RELIEVED_PERCENT
+                    || millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN) {
+                return;
+            }
+            victim.replica.sleepIfUnusedSince(victim.database);
+        }
+    }
+
+    private List<Victim> leastRecentlyUsed() {
+        List<Victim> all = new ArrayList<>();
+        for (ReplicaSleep replica : replicas) {
+            replica.forEachCandidate(database -> all.add(new Victim(replica, database)));
+        }
+        all.sort(Comparator.comparingLong(victim -> victim.database.usedMillis()));
+        return all;
+    }
+
+    /**
+     * Blocks until the resident databases are within the limit, or none is left that can sleep. The caller must hold
+     * no group's lock.
+     *
+     * @param isCancelled ends the wait for a disk that has no space
+     */
+    void makeRoom(BooleanSupplier isCancelled) {
+        if (exceedsLimit(0) && sum(StateMemory::sleepableBytes) > 0) {
+            var _ = reserve(0, true, isCancelled);
+        }
+    }
+
+    /**
+     * Makes room for a database that is about to be loaded; {@link #release} must follow if this returns true. The
+     * caller must hold no group's lock.
+     *
+     * @param isRequired whether a committed entry needs it. It is then never refused, but waits while the heap has no
+     *     room and the disk none either
+     */
+    boolean reserve(long bytes, boolean isRequired, BooleanSupplier isCancelled) {
+        while (true) {
+            makingRoom.lock();
+            try {
+                boolean hasFailed = sleepUntilRoomFor(bytes);
+                boolean fits = !exceedsLimit(bytes);
+                boolean isAlone = reservedBytes.get() == 0;
+                boolean fitsHeap = residentBytes() + reservedBytes.get() + bytes <= heapLimit();
+                if (fits || (fitsHeap && (isAlone || isRequired))) {
+                    reservedBytes.addAndGet(bytes);
+                    return true;
+                }
+                if ((isAlone && !(isRequired && hasFailed)) || isCancelled.getAsBoolean()) {
+                    reservedBytes.addAndGet(isRequired ? bytes : 0);
+                    return isRequired;
+                }
+            } finally {
+                makingRoom.unlock();
+            }
+            // Another wake may end, and its database can then sleep; or the disk may get space.
+            LockSupport.parkNanos(canWrite() ? PAUSE_NANOS : 50 * PAUSE_NANOS);
+        }
+    }
+
+    void release(long bytes) {
+        reservedBytes.addAndGet(-bytes);
+    }
+
+    /** Returns whether a database stayed awake although it may sleep. */
+    private boolean sleepUntilRoomFor(long bytes) {
+        if (!exceedsLimit(bytes)) {
+            return false;
+        }
+        List<Victim> victims = leastRecentlyUsed();
+        if (bytes == 0 && !victims.isEmpty()) {
+            // The database in use would wake again at once. It counts against the limit, so it cannot grow further.
+            victims.removeLast();
+        }
+        boolean hasFailed = false;
+        for (Victim victim : victims) {
+            if (!exceedsLimit(bytes)) {
+                return false;
+            }
+            hasFailed |= !victim.replica.sleepForRoom(victim.database.database());
+        }
+        return hasFailed;
+    }
+}

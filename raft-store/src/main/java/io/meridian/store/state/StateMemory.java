@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.state;
+
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.keyspace.Residency;
+
+/** The memory figures of a replica's state, for threads that do not hold its lock. See {@link Residency}. */
+public final class StateMemory {
+    private volatile long residentBytes;
+    private volatile long sleepingBytes;
+    private volatile long sleepingCount;
+    private volatile long sleepableBytes;
+    private volatile long largestSleepableBytes;
+
+    /** Needs the exclusive lock. */
+    void publish(GroupState state) {
+        residentBytes = state.residentBytes();
+        sleepingBytes = state.residency().sleepingBytes();
+        sleepingCount = state.residency().sleepingCount();
+        publishSleepable(state);
+    }
+
+    /** Publishes the figures that follow the rules for sleep. Needs the shared lock. */
+    public void publishSleepable(GroupState state) {
+        sleepableBytes = state.residency().sleepableBytes();
+        largestSleepableBytes = state.residency().largestSleepableBytes();
+    }
+
+    /** The heap bytes of keys and values. */
+    public long residentBytes() {
+        return residentBytes;
+    }
+
+    /** The resident bytes that cannot be freed by putting databases to sleep. */
+    public long pinnedBytes() {
+        return Math.max(0, residentBytes - sleepableBytes);
+    }
+
+    public long sleepingBytes() {
+        return sleepingBytes;
+    }
+
+    public long sleepingCount() {
+        return sleepingCount;
+    }
+
+    public long sleepableBytes() {
+        return sleepableBytes;
+    }
+
+    public long largestSleepableBytes() {
+        return largestSleepableBytes;
+    }
+}
