@@ -49,6 +49,11 @@ public final class ActiveUsers {
         return new DatabaseUsers(database, isOpen, !isPreloaded(database.id()));
     }
 
+    /** Whether a database is still in the catalog. A removed one stays active for a while. */
+    boolean exists(int database) {
+        return catalog.find(database).isPresent();
+    }
+
     boolean isPreloaded(int database) {
         return preloaded.contains(database);
     }

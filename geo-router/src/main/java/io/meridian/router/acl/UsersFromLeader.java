@@ -3,6 +3,7 @@ package io.meridian.router.acl;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
@@ -48,7 +49,7 @@ public final class UsersFromLeader {
             if (users.revertToReplica()) {
                 active.changed(users);
             }
-            if (users.needsLeader()) {
+            if (active.exists(users.id()) && users.needsLeader()) {
                 layouts.find(users.id()).ifPresent(layout -> fetch(users, layout.main()));
             }
         }
@@ -87,6 +88,10 @@ public final class UsersFromLeader {
 
         @Override
         public void done(Reply reply, Replica.ReadPosition shown) {
+            if (reply.equals(Errors.DATABASE_DELETED)) {
+                // This node's catalog is about to lose it too.
+                return;
+            }
             if (reply instanceof Reply.Failure refusal && refusal.kind() == FailureKind.TRYAGAIN) {
                 // The database is moving. The next request goes to its new group.
                 return;

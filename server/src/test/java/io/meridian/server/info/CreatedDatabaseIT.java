@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.Operator;
@@ -97,6 +99,29 @@ class CreatedDatabaseIT {
     }
 
     @Test
+    void loginsReportsAndMetricsLeaveADatabaseAsleep() {
+        Tenant tenant = Tenant.create();
+        int id = tenant.created().id();
+        try (Client own = tenant.client()) {
+            own.run("SETRANGE k 100000 x");
+        }
+        Await.until(
+                "the database sleeps",
+                () -> CLUSTER.get().replica(NODE, "us").sleep().sleep(id).isEmpty());
+
+        try (Client own = tenant.client();
+                Operator operator = new Operator(CLUSTER.get())) {
+            assertThat(own.run("AUTH " + tenant.name() + "/default wrong")).contains("WRONGPASS");
+            assertThat(own.run("INFO everything")).contains("db0:keys=1");
+            assertThat(own.field("MEMORY STATS", "keys.count")).isEqualTo("1");
+            assertThat(operator.read(NODE, "metrics")).contains("meridian_database_memory_bytes");
+            CLUSTER.get().node(NODE).router().reportUsage();
+        }
+
+        assertThat(CLUSTER.get().node(NODE).store().isAsleep(id)).isTrue();
+    }
+
+    @Test
     void nodeWideSettingsAreRefused() {
         try (Client own = Tenant.create().client()) {
             for (String line : List.of(
@@ -168,6 +193,7 @@ class CreatedDatabaseIT {
     }
 
     @Test
+    @Tag("long")
     void metricsHaveTheBusiestDatabasesAndASumOfTheRest() {
         List<Tenant> tenants =
                 IntStream.range(0, 105).mapToObj(_ -> Tenant.create()).toList();
