@@ -43,6 +43,7 @@ public final class Sessions {
         this.loopContexts = loopContexts;
         this.credentials = credentials;
         this.environment = environment;
+        credentials.attach(environment);
         this.ids = new ClientIds(environment::epochMillis);
         this.killed = new KilledClients(environment);
         this.rules = new DatabaseRules(

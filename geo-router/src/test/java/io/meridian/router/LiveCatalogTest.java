@@ -275,6 +275,10 @@ final class LiveCatalogTest {
         assertThat(created.call("AUTH " + token(BLOG + 1, 0))).isEqualTo(Reply.OK);
         assertThat(rotated.call("HELLO 3 AUTH default " + token(SHOP, 1))).isInstanceOf(Reply.Pairs.class);
         assertThat(wrong.call("AUTH " + token(SHOP, 2))).isEqualTo(RouterErrors.WRONG_PASS);
+        passSeconds(2);
+        assertThat(wrong.offer("AUTH " + token(SHOP, 2)))
+                .as("that refresh is too old now")
+                .isFalse();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +37,8 @@ final class CatalogRefreshes {
     private static final Pattern CREATED_NAME = Pattern.compile("[a-z0-9-]{1,57}-([0-9]{5,9})");
 
     private final Catalog catalog;
-    private volatile Environment environment = Environment.SYSTEM;
+    // Stands still until a node has sessions.
+    private volatile LongSupplier nanoClock = () -> 0;
     // Oldest first. Guarded by the monitor.
     private final LinkedHashMap<String, CompletableFuture<Outcome>> byCredential = new LinkedHashMap<>();
 
@@ -46,8 +48,8 @@ final class CatalogRefreshes {
         this.catalog = catalog;
     }
 
-    void attach(Environment clocks) {
-        environment = clocks;
+    void attach(Environment environment) {
+        nanoClock = environment::nanos;
     }
 
     /** The id at the end of a created database's name; empty for a name of any other form. */
@@ -91,13 +93,13 @@ final class CatalogRefreshes {
         }
         CompletableFuture<Outcome> refresh = byCredential.get(credential);
         if (refresh == null || isExpired(refresh)) {
-            refresh = catalog.refresh().thenApply(isCurrent -> new Outcome(isCurrent, environment.nanos()));
+            refresh = catalog.refresh().thenApply(isCurrent -> new Outcome(isCurrent, nanoClock.getAsLong()));
             byCredential.putLast(credential, refresh);
         }
         return refresh.isDone() ? refresh.join() : null;
     }
 
     private boolean isExpired(CompletableFuture<Outcome> refresh) {
-        return refresh.isDone() && environment.nanos() - refresh.join().nanos > VALID_NANOS;
+        return refresh.isDone() && nanoClock.getAsLong() - refresh.join().nanos > VALID_NANOS;
     }
 }
