@@ -4,9 +4,11 @@ package io.meridian.router.feed;
 import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
+import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.FeedRequest;
 import io.meridian.router.common.NodeContext;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -90,7 +93,7 @@ public final class RemoteReplicas {
                 requestTemplate, level, index, feedFilter, peers, () -> candidates(group), context::nanos);
     }
 
-    /** The possible upstreams, local region first. Each node starts with a different one, to spread the reads. */
+    /** The possible upstreams: this region's, then the home region's. Each node starts with a different one. */
     private List<UpstreamLink.Candidate> candidates(GroupId id) {
         Topology now = context.topology();
         List<NodeId> all = now.nodes().stream().map(NodeAddress::id).toList();
@@ -107,6 +110,10 @@ public final class RemoteReplicas {
                 });
         Collections.rotate(near, position);
         Collections.rotate(far, position);
+        // A learner in a third region would add its own lag to the round trip.
+        Optional<RegionId> home = now.findGroup(id).map(Group::home);
+        far.sort(Comparator.comparing(
+                candidate -> !now.regionOf(candidate.node()).equals(home)));
         return Stream.concat(near.stream(), far.stream()).toList();
     }
 
