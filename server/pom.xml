@@ -148,7 +148,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
@@ -283,6 +282,7 @@
                 </unzip>
                 <copy file="${project.basedir}/../bin/meridian" todir="${project.build.directory}/meridian/bin"/>
                 <copy file="${project.basedir}/../bin/jvm.args" todir="${project.build.directory}/meridian/bin"/>
+                <copy file="${project.basedir}/../bin/upstash-fetch.mjs" todir="${project.build.directory}/meridian/bin"/>
                 <chmod file="${project.build.directory}/meridian/bin/meridian" perm="755"/>
                 <touch datetime="${maven.build.timestamp}" file="${project.build.directory}/meridian/built" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
               </target>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The management API, which is compatible with Upstash's. */
+/**
+ * The management API, which is compatible with Upstash's (ADR 0082, docs/management-api.md). Start at
+ * {@link io.meridian.management.ManagementApi}.
+ */
 @NullMarked
 package io.meridian.management;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server;
 
+import io.meridian.server.config.DemoAccount;
 import io.meridian.server.demo.DemoCheck;
 import io.meridian.server.demo.DemoCluster;
 import io.meridian.server.demo.DemoFolder;
@@ -55,6 +56,13 @@ final class DemoCommand implements Callable<Integer> {
             paramLabel = "PORT",
             description = "The same for REST (default: 8080; 0: any free ports)")
     private int restPort = 8080;
+
+    @Option(
+            names = "--console-port",
+            paramLabel = "PORT",
+            description = "Port of the management API; 0: any free port (default: 8000; any free port if that is "
+                    + "taken, or if --rest-port is 0)")
+    private @Nullable Integer consolePort;
 
     @Option(
             names = "--data",
@@ -146,8 +154,12 @@ final class DemoCommand implements Callable<Integer> {
 
     private DemoSettings settings() {
         try {
-            return new DemoSettings(
-                    regions, nodesPerRegion, groups, check ? 0 : respPort, check ? 0 : restPort, wideArea);
+            DemoSettings settings = new DemoSettings(
+                    regions, nodesPerRegion, groups, check ? 0 : respPort, check ? 0 : restPort, 0, wideArea);
+            if (consolePort != null && !check) {
+                return settings.withConsolePort(consolePort);
+            }
+            return settings.restPort() == 0 ? settings : DemoCluster.preferConsolePort(settings, DemoAccount.PORT);
         } catch (IllegalArgumentException refused) {
             throw new ParameterException(spec.commandLine(), String.valueOf(refused.getMessage()), refused);
         }

@@ -2,6 +2,7 @@
 package io.meridian.server;
 
 import io.meridian.server.cli.AdminCommand;
+import io.meridian.server.cli.DatabaseCommand;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.PrintWriter;
@@ -55,6 +56,7 @@ public final class Meridian implements Runnable {
         return commandLine(
                 ServerCommand.class,
                 DemoCommand.class,
+                DatabaseCommand.class,
                 ConfigCommand.class,
                 AdminCommand.class,
                 CertsCommand.class,

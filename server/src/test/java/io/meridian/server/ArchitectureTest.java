@@ -71,7 +71,8 @@ final class ArchitectureTest {
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup
 
-            management
+            management.json management.identity management.audit management.api management.account management.plan
+            management.region management.redis management
 
             server.config server.log server.tls server.metrics server.trace server.audit server.admin server.info
             server.node server.cli server.demo server
@@ -97,6 +98,7 @@ final class ArchitectureTest {
             Map.entry("resp", 8),
             Map.entry("rest", 12),
             Map.entry("control", 60),
+            Map.entry("management", 30),
             Map.entry("server", 50));
 
     private static JavaClasses all = new ClassFileImporter().importClasses();
@@ -130,6 +132,7 @@ final class ArchitectureTest {
         allows("http");
         allows("rest", "engine", "http", "metadata", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
+        allows("management", "control", "engine", "http", "metadata", "proto", "router");
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.meridian.server..")
@@ -422,12 +425,18 @@ final class ArchitectureTest {
     void oneModuleTouchesEachLibrary() {
         onlyIn("com.alipay.sofa..", "io.meridian.store..");
         onlyIn("org.rocksdb..", "io.meridian.store..");
-        onlyIn("io.netty.handler.codec.http..", "io.meridian.http..", "io.meridian.rest..", "io.meridian.server..");
+        onlyIn(
+                "io.netty.handler.codec.http..",
+                "io.meridian.http..",
+                "io.meridian.rest..",
+                "io.meridian.management..",
+                "io.meridian.server..");
         onlyIn(
                 "com.fasterxml.jackson..",
                 "io.meridian.http..",
                 "io.meridian.rest..",
                 "io.meridian.control.operation",
+                "io.meridian.management..",
                 "io.meridian.server..");
         onlyIn(
                 "io.grpc..",

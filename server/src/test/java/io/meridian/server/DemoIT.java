@@ -111,7 +111,7 @@ final class DemoIT {
     void printedCommandsWorkAndTheFolderKeepsTheData() throws Exception {
         Path kept = folder.resolve("it's # odd: {a}");
         // Two regions of one node each. The second region's ports are 10 above the first's.
-        int resp = FreePorts.first(0, 1, 10, 11);
+        int resp = FreePorts.first(0, 1, 2, 10, 11);
         int rest = resp + 1;
         List<String> options = List.of(
                 "--regions=us,eu",
@@ -119,7 +119,9 @@ final class DemoIT {
                 "--wan=none",
                 "--resp-port=" + resp,
                 "--rest-port=" + rest,
+                "--console-port=" + (resp + 2),
                 "--data=" + kept);
+        String environment = "";
 
         try (ServerProcess demo = start(options)) {
             demo.awaitLine(line -> line.equals("Ctrl-C stops it."));
@@ -146,6 +148,11 @@ final class DemoIT {
                     assertThat(paste(line)).as(line).containsPattern(wanted);
                 }
             }
+            String create = "bin/meridian database create shop --url http://127.0.0.1:" + (resp + 2);
+            assertThat(page).contains("with the account demo and the key demo-key", "\n  " + create + "\n");
+            environment = paste(create.replace("bin/meridian", LAUNCHER) + " 2>/dev/null");
+            assertThat(paste(environment + "redis-cli --no-auth-warning -u $REDIS_URL SET city Porto"))
+                    .isEqualTo("OK\n");
             assertThat(run(concat("demo", options))).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(output.toString()).contains("is in use by another demo");
 
@@ -161,6 +168,9 @@ final class DemoIT {
             demo.awaitLine(line -> line.equals("Ctrl-C stops it."));
 
             assertThat(paste("redis-cli -p " + (resp + 10) + " GET city")).isEqualTo("Lisbon\n");
+            String read = environment
+                    + "curl -s -H \"Authorization: Bearer $UPSTASH_REDIS_REST_TOKEN\" $UPSTASH_REDIS_REST_URL/get/city";
+            Await.until("the created database is back", () -> paste(read).equals("{\"result\":\"Porto\"}"));
         }
     }
 

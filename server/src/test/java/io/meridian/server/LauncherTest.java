@@ -445,11 +445,11 @@ final class LauncherTest {
         Meridian.commandLine().getSubcommands().forEach((name, command) -> {
             CommandLine.Model.UsageMessageSpec usage = command.getCommandSpec().usageMessage();
             if (!usage.hidden()) {
-                expected.add(name.equals("help") ? "  help " : "  %-7s  %s".formatted(name, usage.description()[0]));
+                expected.add(name.equals("help") ? "  help " : "  %-8s  %s".formatted(name, usage.description()[0]));
             }
         });
         assertThat(expected)
-                .hasSize(7)
+                .hasSize(8)
                 .allSatisfy(line -> assertThat(result.output()).contains("\n" + line));
         assertThat(result.output()).startsWith("Usage: meridian COMMAND\n").contains("\n  test ", "\n  chaos ");
         Files.delete(tree.resolve("pom.xml"));

@@ -52,6 +52,8 @@ public final class DemoCluster implements AutoCloseable {
                 Integer.toString(resp),
                 "--rest-port",
                 Integer.toString(rest),
+                "--console-port",
+                "0",
                 "--data",
                 folder.resolve("data").toAbsolutePath().toString(),
                 "--wan",

@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Creates databases in three steps: a record that no client can use yet, the opening in its group, and the activation
@@ -71,8 +71,9 @@ final class Creations {
                 .orElseThrow(() -> Kind.CONFLICT.error("no group has its home in region " + home));
     }
 
-    /** See {@link ManagedDatabases#create(DatabaseRecord, String, Consumer)}. */
-    ManagedDatabases.Issued create(DatabaseRecord wanted, String requestId, Consumer<RecordBatch> alsoDo) {
+    /** See {@link ManagedDatabases#create(DatabaseRecord, String, BiConsumer)}. */
+    ManagedDatabases.Issued create(
+            DatabaseRecord wanted, String requestId, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord draft = draftOf(wanted, requestId);
         groups.requireLevel(groups.metadataGroup());
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -135,7 +136,7 @@ final class Creations {
         return holder.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
     }
 
-    private ManagedDatabases.Issued begin(DatabaseRecord draft, Consumer<RecordBatch> alsoDo) {
+    private ManagedDatabases.Issued begin(DatabaseRecord draft, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord.Builder record =
                 draft.toBuilder().setUuid(UUID.randomUUID().toString());
         String group = allocator.allocate(record.build()).toString();
@@ -155,7 +156,7 @@ final class Creations {
             if (DatabaseRecords.read(batch, record.getId()).isPresent() || records.isGone(record.getId())) {
                 throw Kind.UNAVAILABLE.error("the cluster is recovering its databases, and nothing was created");
             }
-            alsoDo.accept(batch);
+            alsoDo.accept(fresh.record(), batch);
             DatabaseRecords.write(batch, fresh.record());
             return fresh;
         }));

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -94,9 +95,9 @@ public final class ManagedDatabases {
         repairs.beforeDrop(hook);
     }
 
-    /** See {@link #create(DatabaseRecord, String, Consumer)}. */
+    /** See {@link #create(DatabaseRecord, String, BiConsumer)}. */
     public Issued create(DatabaseRecord draft, String requestId) {
-        return create(draft, requestId, _ -> {});
+        return create(draft, requestId, (_, _) -> {});
     }
 
     /**
@@ -107,7 +108,7 @@ public final class ManagedDatabases {
      * @param requestId a repeated request with this id, owner and label returns the same database; empty for none
      * @param alsoDo checks or changes other records in the transaction that first writes this one; may throw to refuse
      */
-    public Issued create(DatabaseRecord draft, String requestId, Consumer<RecordBatch> alsoDo) {
+    public Issued create(DatabaseRecord draft, String requestId, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         return creations.create(draft, requestId, alsoDo);
     }
 
@@ -192,7 +193,7 @@ public final class ManagedDatabases {
             if (!after.getPlacement().equals(before.getPlacement())) {
                 RecordRules.checkPlacement(after.getPlacement(), groups.topology());
                 after = after.toBuilder()
-                        .setRelocation(relocationFor(before, after.getPlacement()))
+                        .setRelocation(relocationFor(before, after))
                         .build();
             }
             RecordRules.checkUpdate(before, after);
@@ -203,9 +204,9 @@ public final class ManagedDatabases {
         return updated;
     }
 
-    /** See {@link #rotateTokens(String, Consumer)}. */
+    /** See {@link #rotateTokens(String, BiConsumer)}. */
     public Issued rotateTokens(String uuid) {
-        return rotateTokens(uuid, _ -> {});
+        return rotateTokens(uuid, (_, _) -> {});
     }
 
     /**
@@ -214,13 +215,13 @@ public final class ManagedDatabases {
      *
      * @param alsoDo checks or changes other records in the same transaction
      */
-    public Issued rotateTokens(String uuid, Consumer<RecordBatch> alsoDo) {
+    public Issued rotateTokens(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         Map<String, CatalogException> down = new HashMap<>();
         int id = beginChange(uuid, down);
         Issued rotated = store.computeAfterSync(batch -> {
             DatabaseRecord.Builder record = readActive(batch, id, uuid).toBuilder();
             DatabaseTokens issued = tokens.issue(record);
-            alsoDo.accept(batch);
+            alsoDo.accept(record.build(), batch);
             // A full disk must not keep a leaked token valid.
             batch.markAsRelease();
             batch.markAsRevocation();
@@ -243,12 +244,13 @@ public final class ManagedDatabases {
     }
 
     /** A home that the owner has not changed is not asked for again: a failover may have moved the database away. */
-    private Relocation relocationFor(DatabaseRecord before, PlacementRecord wanted) {
+    private Relocation relocationFor(DatabaseRecord before, DatabaseRecord after) {
+        PlacementRecord wanted = after.getPlacement();
         GroupId main = GroupId.parse(groups.layoutOf(Database.of(before)).main());
         String home = ConfiguredRecords.placementOf(main, groups.topology()).getHome();
         boolean isNewHome = !wanted.getHome().equals(before.getPlacement().getHome())
                 && !wanted.getHome().equals(home);
-        return isNewHome || before.getRelocation() == Relocation.NEW_HOME ? Relocation.NEW_HOME : Relocation.KEEP_HOME;
+        return isNewHome || after.getRelocation() == Relocation.NEW_HOME ? Relocation.NEW_HOME : Relocation.KEEP_HOME;
     }
 
     private DatabaseRecord readActive(RecordBatch batch, int id, String uuid) {
@@ -264,9 +266,9 @@ public final class ManagedDatabases {
         return next;
     }
 
-    /** See {@link #delete(String, Consumer)}. */
+    /** See {@link #delete(String, BiConsumer)}. */
     public void delete(String uuid) {
-        delete(uuid, _ -> {});
+        delete(uuid, (_, _) -> {});
     }
 
     /**
@@ -274,7 +276,7 @@ public final class ManagedDatabases {
      *
      * @param alsoDo checks or changes other records in the transaction that starts the deletion
      */
-    public void delete(String uuid, Consumer<RecordBatch> alsoDo) {
+    public void delete(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord deleting = store.compute(batch -> {
             DatabaseRecord record = records.find(uuid)
                     .flatMap(found -> DatabaseRecords.read(batch, found.getId()))
@@ -282,7 +284,7 @@ public final class ManagedDatabases {
                     .orElseThrow(() -> missing(uuid));
             if (record.getState() == State.ACTIVE) {
                 requireNotMoving(record);
-                alsoDo.accept(batch);
+                alsoDo.accept(record, batch);
             }
             batch.markAsRevocation();
             return DatabaseRecords.writeDeleting(batch, record);

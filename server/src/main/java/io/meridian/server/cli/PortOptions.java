@@ -133,7 +133,7 @@ final class PortOptions {
     }
 
     /** @param file empty for the JDK's trust store */
-    private static SSLContext trusting(Optional<Path> file) throws StartException {
+    static SSLContext trusting(Optional<Path> file) throws StartException {
         try {
             if (file.isEmpty()) {
                 return SSLContext.getDefault();

@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 final class Environment {
     /** The MERIDIAN_ variables that are not settings, with their descriptions. */
     static final Map<String, String> OTHERS = new TreeMap<>(Map.of(
+            "MERIDIAN_ACCOUNT", "the account for `meridian database`, if none is given on the command line",
+            "MERIDIAN_API_KEY", "that account's API key",
+            "MERIDIAN_API_URL", "the management API for `meridian database` and `bin/upstash-fetch.mjs`",
             "MERIDIAN_ADMIN_TOKEN", "an operator's token for `meridian admin`, if none is given on the command line",
             "MERIDIAN_CONFIG", "the configuration file, if none is given on the command line",
             "MERIDIAN_HOME", "the distribution or source tree that `bin/meridian` runs",

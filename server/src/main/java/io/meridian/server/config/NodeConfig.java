@@ -43,6 +43,7 @@ public record NodeConfig(
         Optional<TlsSettings> tls,
         AccessSettings access,
         CatalogSettings catalog,
+        ManagementSettings management,
         PlacementSettings placement,
         Optional<BackupSettings> backup,
         AdminSettings admin,

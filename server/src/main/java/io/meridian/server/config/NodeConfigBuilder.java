@@ -103,6 +103,7 @@ final class NodeConfigBuilder {
         LikelyMistakes.find(values, folder, (path, message) -> warn(warnings, path, message));
         BackupSettingsReader.check(values, this::report);
         AccessSettings.check(values, this::report);
+        ManagementSettings.check(values, this::report, (path, message) -> warn(warnings, path, message));
         var _ = CatalogSettings.of(values, folder, this::report);
         if (values.get(Settings.SESSION_WAIT).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {
             report(Settings.SESSION_WAIT.name(), "must be shorter than 'timeouts.request'");
@@ -205,11 +206,17 @@ final class NodeConfigBuilder {
 
     private void checkListen(List<Problem> warnings) {
         Map<String, HostPort> seen = new LinkedHashMap<>();
-        for (Setting<HostPort> setting :
-                List.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, Settings.LISTEN_PEER, Settings.LISTEN_ADMIN)) {
-            // Only listen.peer may be absent here: it defaults to the node's address under regions.
+        for (Setting<HostPort> setting : List.of(
+                Settings.LISTEN_RESP,
+                Settings.LISTEN_REST,
+                Settings.LISTEN_PEER,
+                Settings.LISTEN_ADMIN,
+                ManagementSettings.LISTEN)) {
+            // listen.peer defaults to the node's address under regions.
             values.find(setting)
-                    .or(() -> ownAddress().map(NodeConfigBuilder::defaultListenAddress))
+                    .or(() -> ownAddress()
+                            .filter(_ -> setting.equals(Settings.LISTEN_PEER))
+                            .map(NodeConfigBuilder::defaultListenAddress))
                     .ifPresent(address -> {
                         seen.forEach((name, other) -> {
                             if (overlap(address, other)) {
@@ -282,8 +289,10 @@ final class NodeConfigBuilder {
         boolean mayOffer = hasTls() && !values.get(Settings.PROTECTED_MODE);
         List<String> plain = new ArrayList<>();
         if (!mayOffer && !(hasTls() && values.get(Settings.TLS_CLIENTS) == TlsSettings.ForClients.REQUIRED)) {
-            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST)
-                    .filter(port -> !isLoopback(values.get(port)))
+            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, ManagementSettings.LISTEN)
+                    .filter(port -> !values.find(port)
+                            .map(NodeConfigBuilder::isLoopback)
+                            .orElse(true))
                     .forEach(port -> plain.add(port.name()));
         }
         if (!hasTls() && !isLoopback(admin) && !values.keysUnder("operators").isEmpty()) {
@@ -416,6 +425,7 @@ final class NodeConfigBuilder {
                 tls(),
                 AccessSettings.of(values),
                 CatalogSettings.of(values, folder, this::report),
+                ManagementSettings.of(values, tokens::ofAccount),
                 PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),

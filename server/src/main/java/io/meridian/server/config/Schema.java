@@ -50,7 +50,9 @@ sealed interface Schema {
 
         /** The syntax of those names. */
         SettingType<String> nameType() {
-            return children.containsKey("<user>") ? SettingType.USER_NAME : SettingType.NAME;
+            return children.containsKey("<user>") || children.containsKey("<plan>")
+                    ? SettingType.USER_NAME
+                    : SettingType.NAME;
         }
 
         /** The child with this name or alias; empty if the name is not allowed. */

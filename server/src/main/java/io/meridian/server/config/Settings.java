@@ -393,6 +393,7 @@ final class Settings {
                             LISTEN_REST,
                             LISTEN_PEER,
                             LISTEN_ADMIN,
+                            ManagementSettings.LISTEN,
                             AdminSettings.OPERATOR_TOKEN,
                             AdminSettings.OPERATOR_TOKEN_SHA256,
                             AdminSettings.OPERATOR_TOKEN_FILE,
@@ -419,6 +420,7 @@ final class Settings {
                             JOIN_AFTER_LOST_DISK),
                     DatabaseSettings.ALL,
                     CatalogSettings.ALL,
+                    ManagementSettings.ALL,
                     PlacementSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(

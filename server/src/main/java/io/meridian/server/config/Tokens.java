@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Reads the peer secret and the tokens of users and operators, each of which can be given in four ways. */
+/** Reads the peer secret and the tokens of users, operators and accounts, each of which can be given in four ways. */
 final class Tokens {
     private static final long FILE_BYTES_MAX = 4_096;
 
@@ -29,7 +29,7 @@ final class Tokens {
     private Optional<AccessToken> peerSecret = Optional.empty();
 
     /**
-     * A user or an operator.
+     * A user, an operator or an account.
      *
      * @param names the values for the angle-bracket parts of its settings
      */
@@ -60,6 +60,16 @@ final class Tokens {
                     AdminSettings.OPERATOR_TOKEN_ENV);
         }
 
+        static Holder account(String name) {
+            return new Holder(
+                    ManagementSettings.ACCOUNTS + "." + name,
+                    List.of(name),
+                    ManagementSettings.KEY,
+                    ManagementSettings.KEY_SHA256,
+                    ManagementSettings.KEY_FILE,
+                    ManagementSettings.KEY_ENV);
+        }
+
         String[] at() {
             return names.toArray(String[]::new);
         }
@@ -79,6 +89,7 @@ final class Tokens {
             values.keysUnder("databases." + database + ".users").forEach(user -> all.add(Holder.user(database, user)));
         }
         values.keysUnder("operators").forEach(name -> all.add(Holder.operator(name)));
+        values.keysUnder(ManagementSettings.ACCOUNTS).forEach(name -> all.add(Holder.account(name)));
         return all;
     }
 
@@ -89,7 +100,10 @@ final class Tokens {
                     .filter(setting -> values.has(setting, holder.at()))
                     .count();
             if (given != 1) {
-                report.accept(holder.path(), "needs exactly one of token, token-sha256, token-file and token-env");
+                report.accept(
+                        holder.path(),
+                        "needs exactly one of %1$s, %1$s-sha256, %1$s-file and %1$s-env"
+                                .formatted(holder.token().parts().getLast()));
             }
         }
     }
@@ -111,7 +125,7 @@ final class Tokens {
         peerSecret = readPeerSecret(warn);
         peerSecret
                 .map(holderOf::get)
-                .filter(path -> path.startsWith("operators."))
+                .filter(path -> !path.startsWith("databases."))
                 .ifPresent(path -> report.accept(path, "has the peer secret as its token, which grants full access"));
     }
 
@@ -190,6 +204,10 @@ final class Tokens {
 
     AccessToken ofOperator(String name) {
         return of(Holder.operator(name));
+    }
+
+    AccessToken ofAccount(String name) {
+        return of(Holder.account(name));
     }
 
     private AccessToken of(Holder holder) {

@@ -98,6 +98,17 @@ public final class DemoCluster implements AutoCloseable {
                 requireFree(node.restPort(settings), "listen.rest of " + node.node(), "--rest-port");
             }
         }
+        requireFree(settings.consolePort(), "listen.console", "--console-port");
+    }
+
+    /** Uses this console port if it is free. Otherwise the settings stay, so that several demos can run at once. */
+    public static DemoSettings preferConsolePort(DemoSettings settings, int port) {
+        try {
+            requireFree(port, "listen.console", "--console-port");
+            return settings.withConsolePort(port);
+        } catch (StartException | IllegalArgumentException _) {
+            return settings;
+        }
     }
 
     private static void requireFree(int port, String what, String option) throws StartException {
@@ -157,6 +168,14 @@ public final class DemoCluster implements AutoCloseable {
         return members.values().stream()
                 .filter(member -> member.node().isServing())
                 .toList();
+    }
+
+    /** The URL of the management API; empty if its node has been stopped. */
+    public Optional<String> apiUrl() {
+        return members().stream()
+                .flatMap(member -> member.node().consoleAddress().stream())
+                .map(address -> "http://" + address)
+                .findFirst();
     }
 
     public List<Member> in(String region) {

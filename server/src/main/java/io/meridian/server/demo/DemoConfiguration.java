@@ -70,6 +70,8 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("  rest: 127.0.0.1:").append(restPort(settings)).append('\n');
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(node)).append('\n');
         yaml.append("  admin: 127.0.0.1:0\n");
+        yaml.append(portOffset == 0 ? "  console: 127.0.0.1:" + settings.consolePort() + "\n" : "");
+        yaml.append(DemoManagement.yaml(settings));
         // Half the default: all nodes share one heap, and each holds its own copy of every in-flight write.
         yaml.append("limits:\n  maxmemory: 30%\n");
         yaml.append("regions:\n");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.server.config.DemoAccount;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -141,7 +142,23 @@ public final class DemoPage {
                 DemoCluster.TOKEN, far.rest().getPort());
         out.printf("  curl http://%s/metrics%n", home.admin());
         out.println();
+        cluster.apiUrl().ifPresent(this::howToCreate);
         out.println("Ctrl-C stops it.");
+    }
+
+    private void howToCreate(String url) {
+        out.printf(
+                "The management API is at %s, with the account %s and the key %s. To create a database:%n",
+                url, DemoAccount.NAME, DemoAccount.KEY);
+        out.println(
+                "  bin/meridian database create shop" + (url.endsWith(":" + DemoAccount.PORT) ? "" : " --url " + url));
+        out.printf(
+                "  curl -u %s:%s %s/v2/redis/database -d '{\"database_name\":\"blog\",\"primary_region\":\"%s\"}'%n",
+                DemoAccount.NAME,
+                DemoAccount.KEY,
+                url,
+                cluster.settings().regions().getFirst());
+        out.println();
     }
 
     /** A call's reply and duration. */

@@ -12,9 +12,16 @@ import java.util.List;
  * @param groups per region, at least 1; each has a database
  * @param respPort the port of region 0, node 0; node j of region i adds 10 * i + j; 0 for any free ports
  * @param restPort the same for REST
+ * @param consolePort the port of the management API, which only the first node serves; 0 for any free port
  */
 public record DemoSettings(
-        List<String> regions, int nodesPerRegion, int groups, int respPort, int restPort, WideArea wideArea) {
+        List<String> regions,
+        int nodesPerRegion,
+        int groups,
+        int respPort,
+        int restPort,
+        int consolePort,
+        WideArea wideArea) {
     private static final int PORT_MAX = 65_535;
 
     /** The maximum number of nodes per region, so that port ranges do not overlap. */
@@ -23,9 +30,9 @@ public record DemoSettings(
     /** The maximum number of groups per region: all replicas on all nodes share one heap. */
     public static final int GROUPS_MAX = 8;
 
-    /** With one group in each region. */
+    /** With one group in each region, and the management API on any free port. */
     public DemoSettings(List<String> regions, int nodesPerRegion, int respPort, int restPort, WideArea wideArea) {
-        this(regions, nodesPerRegion, 1, respPort, restPort, wideArea);
+        this(regions, nodesPerRegion, 1, respPort, restPort, 0, wideArea);
     }
 
     public DemoSettings {
@@ -47,6 +54,22 @@ public record DemoSettings(
         }
         requirePorts("RESP", respPort, regions.size(), nodesPerRegion);
         requirePorts("REST", restPort, regions.size(), nodesPerRegion);
+        if (consolePort < 0 || consolePort > PORT_MAX) {
+            throw new IllegalArgumentException("there is no console port " + consolePort);
+        }
+        for (int i = 0; i < regions.size() && consolePort != 0; i++) {
+            for (int first : List.of(respPort, restPort)) {
+                int offset = consolePort - first - portOffset(i, 0);
+                if (first != 0 && offset >= 0 && offset < nodesPerRegion) {
+                    throw new IllegalArgumentException(
+                            "the console port " + consolePort + " is the RESP or REST port of a node");
+                }
+            }
+        }
+    }
+
+    public DemoSettings withConsolePort(int port) {
+        return new DemoSettings(regions, nodesPerRegion, groups, respPort, restPort, port, wideArea);
     }
 
     /** Describes the cluster's size: {@code 3 regions of 3 nodes}. */

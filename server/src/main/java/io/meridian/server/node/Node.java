@@ -76,6 +76,7 @@ public final class Node implements AutoCloseable {
     private volatile @Nullable Serving serving;
 
     private @Nullable AdminServer admin;
+    private volatile Optional<HostPort> consoleAddress = Optional.empty();
     private @Nullable DirectoryUpgrade upgrade;
     // Why the node is not ready; empty while it serves. Shown by the admin port, which opens first and closes last.
     private volatile String notServing = "is starting";
@@ -369,12 +370,23 @@ public final class Node implements AutoCloseable {
         observability.addChecks(serving, config, certificates);
         serving.catalog().start(operations, doctor, health);
         doctor.check("placements", serving.placement().controller()::findings);
+        if (config.management().listen().isPresent()) {
+            startConsole(config.management().listen().get(), serving);
+        }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
         started("doctor", doctor.attach(serving.store(), serving::topology, operations));
         operations.complete();
         serving.metadata().start(new TopologyListener(serving, shared));
         notServing = "";
-        endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress();
+        endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress()
+                + consoleAddress.map(address -> ", console " + address).orElse("");
+    }
+
+    private void startConsole(HostPort address, Serving serving) throws StartException {
+        ConsoleListener console =
+                listening("listen.console", () -> new ConsoleListener(address, config, serving, certificates, audit));
+        started("console port", console);
+        consoleAddress = Optional.of(console.address());
     }
 
     private Tracer startTracer(URI endpoint) {
@@ -478,6 +490,11 @@ public final class Node implements AutoCloseable {
     /** The address of the admin port. */
     public HostPort adminAddress() {
         return java.util.Objects.requireNonNull(admin).address();
+    }
+
+    /** The address of the management API; empty if the node does not serve it. */
+    public Optional<HostPort> consoleAddress() {
+        return consoleAddress;
     }
 
     /** The checks that this node's readiness depends on. */

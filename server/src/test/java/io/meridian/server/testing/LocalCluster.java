@@ -199,6 +199,7 @@ public final class LocalCluster implements AutoCloseable {
         StringBuilder yaml = new StringBuilder(plan.namesCluster() ? "" : "cluster: test\n");
         yaml.append("node: " + name + "\ndata: " + folder.resolve(name));
         yaml.append("\nlisten:\n  rest: 127.0.0.1:0\n  admin: 127.0.0.1:0\n");
+        yaml.append(plan.settings().contains("  accounts:") ? "  console: 127.0.0.1:0\n" : "");
         yaml.append("  resp: 127.0.0.1:").append(respPorts.get(name)).append('\n');
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(name)).append("\nregions:\n");
         Map<String, List<String>> regions = new LinkedHashMap<>();
@@ -319,6 +320,14 @@ public final class LocalCluster implements AutoCloseable {
 
     public String adminUrl(String name) {
         return "http://" + Objects.requireNonNull(running.get(name), name).adminAddress();
+    }
+
+    /** Returns the URL of a node's management API, which it serves if the plan's settings have accounts. */
+    public String consoleUrl(String name) {
+        return "http://"
+                + Objects.requireNonNull(running.get(name), name)
+                        .consoleAddress()
+                        .orElseThrow();
     }
 
     public String restUrl(String name) {

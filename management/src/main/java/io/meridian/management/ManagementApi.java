@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.operation.Operator;
+import io.meridian.control.placement.Locations;
+import io.meridian.http.Routes;
+import io.meridian.management.account.AccountEndpoints;
+import io.meridian.management.account.ApiKeyEndpoints;
+import io.meridian.management.account.Directory;
+import io.meridian.management.account.TeamEndpoints;
+import io.meridian.management.api.ApiDispatcher;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.api.Logins;
+import io.meridian.management.audit.AuditTrail;
+import io.meridian.management.identity.Accounts;
+import io.meridian.management.identity.Principals;
+import io.meridian.management.redis.DatabaseChanges;
+import io.meridian.management.redis.DatabaseEndpoints;
+import io.meridian.management.redis.DatabaseLookup;
+import io.meridian.management.redis.DatabaseOptions;
+import io.meridian.management.redis.DatabaseStates;
+import io.meridian.management.redis.DatabaseViews;
+import io.meridian.management.redis.OptionEndpoints;
+import io.meridian.management.redis.SettingEndpoints;
+import io.meridian.management.region.Addresses;
+import io.meridian.management.region.RegionNames;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.Topology;
+import io.meridian.router.acl.SigningKeys;
+import io.meridian.router.audit.Audit;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Assembles the endpoints for accounts and databases. Other subjects pass theirs to {@link #routes}. */
+public final class ManagementApi {
+    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final Directory directory;
+    private final DatabaseLookup lookup;
+    private final ApiDispatcher dispatcher;
+
+    /**
+     * The parts of a node that the API uses.
+     *
+     * @param audit the node's audit log
+     */
+    public record Backend(
+            RecordStore records,
+            ManagedDatabases databases,
+            DatabaseStates states,
+            Locations locations,
+            Supplier<Topology> topology,
+            RegionId region,
+            Addresses.Listeners listeners,
+            Optional<SigningKeys> signingKeys,
+            Audit audit) {}
+
+    public ManagementApi(ManagementConfig config, List<Operator> operators, Backend node) {
+        RecordStore store = node.records();
+        ManagedDatabases databases = node.databases();
+        Accounts accounts = new Accounts(config.accounts());
+        AuditTrail trail = new AuditTrail(store, config.limits().auditEntries(), InstantSource.system());
+        this.directory = new Directory(store, accounts, config.limits());
+        this.lookup = new DatabaseLookup(databases);
+        Principals principals = new Principals(accounts, operators, directory.keys(), directory.teams());
+        this.dispatcher = new ApiDispatcher(new Logins(principals, store, node.audit()), store, trail, node.audit());
+
+        DatabaseOptions options = new DatabaseOptions(
+                config.plans(),
+                new RegionNames(config.regions().aliases(), node.topology()),
+                node.signingKeys().isPresent());
+        DatabaseChanges changes = new DatabaseChanges(databases, lookup, options, directory, node.locations());
+        DatabaseViews views = new DatabaseViews(
+                databases,
+                accounts,
+                new Addresses(config.regions(), node.listeners()),
+                node.states(),
+                node.locations(),
+                node.signingKeys());
+        endpoints.addAll(new DatabaseEndpoints(lookup, changes, views, config.plans()).endpoints());
+        endpoints.addAll(new SettingEndpoints(changes, views, directory).endpoints());
+        endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
+        endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());
+        endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail).endpoints());
+        endpoints.addAll(new ApiKeyEndpoints(directory).endpoints());
+    }
+
+    /** Finds the databases that a caller may see. */
+    public DatabaseLookup lookup() {
+        return lookup;
+    }
+
+    public Directory directory() {
+        return directory;
+    }
+
+    /** The routes of the built-in endpoints and of further ones, and of the OpenAPI document of all. */
+    public Routes routes(List<Endpoint> further, String version) {
+        return dispatcher.routes(
+                Stream.concat(endpoints.stream(), further.stream()).toList(), version);
+    }
+
+    /** Refuses further requests, and waits for the current ones. Returns whether they have ended in time. */
+    public boolean drain(Duration timeout) throws InterruptedException {
+        return dispatcher.drain(timeout);
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.account;
+
+import io.meridian.control.catalog.RecordBatch;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.identity.Account;
+import io.meridian.management.identity.Accounts;
+import io.meridian.management.identity.ApiKeys;
+import io.meridian.management.identity.OwnerLimits;
+import io.meridian.management.identity.OwnerVersions;
+import io.meridian.management.identity.Owners;
+import io.meridian.management.identity.Principal;
+import io.meridian.management.identity.TeamRole;
+import io.meridian.management.identity.Teams;
+import io.meridian.proto.TeamRecord;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The accounts, teams and keys of a cluster, with the lookups that enforce what a caller may see. */
+public record Directory(
+        RecordStore store, Accounts accounts, Teams teams, ApiKeys keys, OwnerVersions versions, OwnerLimits limits) {
+    public Directory(RecordStore store, Accounts accounts, OwnerLimits limits) {
+        this(store, accounts, new Teams(store), new ApiKeys(store), new OwnerVersions(store), limits);
+    }
+
+    /** A team, with the caller's role in it. */
+    public record Membership(TeamRecord team, TeamRole role) {
+        public String owner() {
+            return Owners.ofTeam(team.getId());
+        }
+    }
+
+    /** Finds a team of the caller. Any other team is reported as missing. */
+    public Membership membership(ApiCall call, String teamId) {
+        return teams.find(teamId).flatMap(team -> membership(call, team)).orElseThrow(() -> call.missing("team"));
+    }
+
+    /** The same in a transaction, which then fails if the team changes. */
+    public Membership membership(ApiCall call, RecordBatch batch, String teamId) {
+        return Teams.read(batch, teamId)
+                .flatMap(team -> membership(call, team))
+                .orElseThrow(() -> call.missing("team"));
+    }
+
+    private static Optional<Membership> membership(ApiCall call, TeamRecord team) {
+        return Teams.roleOf(team, call.principal()).map(role -> new Membership(team, role));
+    }
+
+    /** Finds an account by its name or e-mail address. */
+    public Account account(String name) {
+        return accounts.find(name)
+                .orElseThrow(() -> ApiErrors.notFound(
+                        "there is no such account: an operator adds accounts under 'management.accounts'"));
+    }
+
+    /** The account for which a caller acts: an operator must name one, and an account can name only itself. */
+    String actingAccount(ApiCall call, @Nullable String named) {
+        Principal caller = call.principal();
+        if (caller.isOperator()) {
+            if (named == null) {
+                throw ApiErrors.invalid("'account' is missing: an operator must name the account");
+            }
+            return account(named).name();
+        }
+        if (named != null && !account(caller.name()).isNamed(named)) {
+            throw ApiErrors.forbidden("only an operator may act for another account");
+        }
+        return caller.name();
+    }
+
+    /** Throws unless there is room for one more. */
+    public static void requireRoom(long count, int limit, String what, String setting) {
+        if (count >= limit) {
+            throw ApiErrors.conflict("the limit of " + limit + " " + what
+                    + " is reached: remove one, or ask an operator to raise 'management.per-owner." + setting + "'");
+        }
+    }
+}

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.account;
+
+import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.audit.AuditAction;
+import io.meridian.management.audit.AuditTrail;
+import io.meridian.management.identity.Account;
+import io.meridian.management.identity.ApiKeys;
+import io.meridian.management.identity.OwnerVersions;
+import io.meridian.management.identity.Permission;
+import io.meridian.management.identity.TeamRole;
+import io.meridian.management.identity.Teams;
+import io.meridian.management.json.Doc;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.TeamMemberRecord;
+import io.meridian.proto.TeamRecord;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and deletes teams, and changes their members. */
+public final class TeamEndpoints {
+    private final Directory directory;
+    private final DatabaseRecords databases;
+    private final AuditTrail trail;
+
+    record CreateTeam(
+            String teamName,
+            @Doc("Has no effect.") @Nullable Boolean copyCc,
+
+            @Doc("For operators: the account that will own the team.") @Nullable
+            String account) {}
+
+    record Team(
+            String teamId,
+            String teamName,
+            boolean copyCc,
+            @Doc("The caller's role.") String role) {}
+
+    record AddMember(
+            String teamId,
+            @Doc("An account's name or e-mail address.") String memberEmail,
+            @Doc("admin, dev or finance.") String memberRole) {}
+
+    record RemoveMember(String teamId, String memberEmail) {}
+
+    record TeamMember(String teamId, String teamName, String memberEmail, String memberRole, boolean copyCc) {}
+
+    public TeamEndpoints(Directory directory, DatabaseRecords databases, AuditTrail trail) {
+        this.directory = directory;
+        this.databases = databases;
+        this.trail = trail;
+    }
+
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.named("listTeams", "Lists the caller's teams.", Permission.VIEW_ACCOUNT)
+                        .at(HttpMethod.GET, "/v2/teams")
+                        .returnsList(Team.class, this::list),
+                Endpoint.named("createTeam", "Creates a team that the caller owns.", Permission.MANAGE_ACCOUNT)
+                        .at(HttpMethod.POST, "/v2/team")
+                        .returns(CreateTeam.class, Team.class, this::create),
+                Endpoint.named("deleteTeam", "Deletes a team that has no databases.", Permission.MANAGE_ACCOUNT)
+                        .at(HttpMethod.DELETE, "/v2/team/{id}")
+                        .returnsOk(this::delete),
+                Endpoint.named("listTeamMembers", "Lists a team's members.", Permission.VIEW_ACCOUNT)
+                        .at(HttpMethod.GET, "/v2/teams/{id}")
+                        .returnsList(TeamMember.class, this::members),
+                Endpoint.named("addTeamMember", "Adds a member, or changes its role.", Permission.MANAGE_ACCOUNT)
+                        .at(HttpMethod.POST, "/v2/teams/member")
+                        .returns(AddMember.class, TeamMember.class, this::addMember),
+                Endpoint.named(
+                                "removeTeamMember",
+                                "Removes a member, and revokes its keys for the team.",
+                                Permission.MANAGE_ACCOUNT)
+                        .at(HttpMethod.DELETE, "/v2/teams/member")
+                        .returnsOk(RemoveMember.class, this::removeMember));
+    }
+
+    private List<Team> list(ApiCall call) {
+        return directory
+                .teams()
+                .all()
+                .sorted(Comparator.comparingLong(TeamRecord::getCreatedMillis))
+                .flatMap(team -> Teams.roleOf(team, call.principal()).map(role -> viewOf(team, role)).stream())
+                .toList();
+    }
+
+    private Team create(ApiCall call, CreateTeam body) {
+        if (call.principal().team().isPresent()) {
+            throw ApiErrors.forbidden("a team's key cannot create teams: use the account's own key");
+        }
+        String account = directory.actingAccount(call, body.account());
+        TeamRecord team = TeamRecord.newBuilder()
+                .setId(UUID.randomUUID().toString())
+                .setName(ApiErrors.requireName("team_name", body.teamName()))
+                .setCopyCc(Objects.requireNonNullElse(body.copyCc(), false))
+                .setCreatedMillis(System.currentTimeMillis())
+                .addMembers(member(account, TeamRole.OWNER))
+                .build();
+        directory.store().change(batch -> {
+            directory.versions().freeze(batch, account);
+            List<TeamRecord> owned = directory
+                    .teams()
+                    .all()
+                    .filter(other -> Teams.ownerOf(other).equals(account))
+                    .toList();
+            if (owned.stream().anyMatch(other -> other.getName().equals(team.getName()))) {
+                throw ApiErrors.conflict("the account already owns a team named '" + team.getName() + "'");
+            }
+            Directory.requireRoom(owned.size(), directory.limits().teams(), "teams", "teams");
+            OwnerVersions.add(batch, account);
+            Teams.write(batch, team);
+            call.audit(batch, account, AuditAction.CREATE_TEAM, team.getId(), team.getName());
+        });
+        return viewOf(team, TeamRole.OWNER);
+    }
+
+    private void delete(ApiCall call) {
+        directory.store().change(batch -> {
+            Directory.Membership found = directory.membership(call, batch, call.path("id"));
+            if (found.role() != TeamRole.OWNER) {
+                throw ApiErrors.forbidden("only a team's owner may delete it");
+            }
+            String owner = found.owner();
+            directory.versions().freeze(batch, owner);
+            if (databases
+                    .all()
+                    .anyMatch(record ->
+                            record.getOwner().equals(owner) && record.getState() != DatabaseRecord.State.DELETING)) {
+                throw ApiErrors.conflict("the team has databases: delete or move them first");
+            }
+            TeamRecord team = found.team();
+            directory.keys().ownedBy(owner).forEach(key -> ApiKeys.revoke(batch, key));
+            trail.clear(batch, owner);
+            OwnerVersions.delete(batch, owner);
+            Teams.delete(batch, team.getId());
+            batch.markAsRelease();
+            call.audit(batch, Teams.ownerOf(team), AuditAction.DELETE_TEAM, team.getId(), team.getName());
+        });
+    }
+
+    private List<TeamMember> members(ApiCall call) {
+        TeamRecord team = directory.membership(call, call.path("id")).team();
+        return team.getMembersList().stream()
+                .map(member -> viewOf(team, member))
+                .toList();
+    }
+
+    private TeamMember addMember(ApiCall call, AddMember body) {
+        TeamRole role = TeamRole.parse(body.memberRole())
+                .filter(parsed -> parsed != TeamRole.OWNER)
+                .orElseThrow(() -> ApiErrors.invalid("'member_role' must be admin, dev or finance"));
+        return directory.store().compute(batch -> {
+            Directory.Membership found = directory.membership(call, batch, body.teamId());
+            requireManager(found);
+            TeamMemberRecord member =
+                    member(directory.account(body.memberEmail()).name(), role);
+            List<TeamMemberRecord> others = without(found.team(), member.getAccount());
+            if (others.size() == found.team().getMembersCount()) {
+                Directory.requireRoom(others.size(), directory.limits().members(), "members", "members");
+            }
+            Teams.write(
+                    batch,
+                    found.team().toBuilder()
+                            .clearMembers()
+                            .addAllMembers(others)
+                            .addMembers(member)
+                            .build());
+            call.audit(
+                    batch,
+                    found.owner(),
+                    AuditAction.ADD_MEMBER,
+                    body.teamId(),
+                    member.getAccount() + " as " + role.word());
+            return viewOf(found.team(), member);
+        });
+    }
+
+    private void removeMember(ApiCall call, RemoveMember body) {
+        // The account may have been removed from the configuration since it was added.
+        String account =
+                directory.accounts().find(body.memberEmail()).map(Account::name).orElse(body.memberEmail());
+        directory.store().change(batch -> {
+            Directory.Membership found = directory.membership(call, batch, body.teamId());
+            if (!account.equals(call.principal().name())) {
+                requireManager(found);
+            }
+            List<TeamMemberRecord> others = without(found.team(), account);
+            if (others.size() == found.team().getMembersCount()) {
+                throw call.missing("member");
+            }
+            // Its keys are deleted too, so that adding the account again does not revive them.
+            directory.versions().freeze(batch, found.owner());
+            directory
+                    .keys()
+                    .ownedBy(found.owner())
+                    .filter(key -> key.getAccount().equals(account))
+                    .forEach(key -> ApiKeys.revoke(batch, key));
+            Teams.write(
+                    batch,
+                    found.team().toBuilder()
+                            .clearMembers()
+                            .addAllMembers(others)
+                            .build());
+            batch.markAsRelease();
+            call.audit(batch, found.owner(), AuditAction.REMOVE_MEMBER, body.teamId(), account);
+        });
+    }
+
+    private static void requireManager(Directory.Membership membership) {
+        if (!membership.role().managesMembers()) {
+            throw ApiErrors.forbidden("only a team's owner and admins may change its members");
+        }
+    }
+
+    private static List<TeamMemberRecord> without(TeamRecord team, String account) {
+        if (Teams.ownerOf(team).equals(account)) {
+            throw ApiErrors.conflict("a team's owner cannot be removed or given another role");
+        }
+        return team.getMembersList().stream()
+                .filter(member -> !member.getAccount().equals(account))
+                .toList();
+    }
+
+    private static TeamMemberRecord member(String account, TeamRole role) {
+        return TeamMemberRecord.newBuilder()
+                .setAccount(account)
+                .setRole(role.word())
+                .build();
+    }
+
+    private static Team viewOf(TeamRecord team, TeamRole role) {
+        return new Team(team.getId(), team.getName(), team.getCopyCc(), role.word());
+    }
+
+    private TeamMember viewOf(TeamRecord team, TeamMemberRecord member) {
+        return new TeamMember(
+                team.getId(),
+                team.getName(),
+                directory.accounts().displayName(member.getAccount()),
+                member.getRole(),
+                team.getCopyCc());
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.api;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.RecordBatch;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.http.HttpException;
+import io.meridian.http.Request;
+import io.meridian.management.audit.AuditAction;
+import io.meridian.management.audit.AuditTrail;
+import io.meridian.management.identity.Principal;
+import io.meridian.proto.AuditEntryRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One authenticated request, as its handler sees it. */
+public final class ApiCall {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiCall.class);
+
+    private final Request request;
+    private final Principal principal;
+    private final boolean isCurrent;
+    private final RecordStore store;
+    private final AuditTrail trail;
+
+    // Confined to the handler's thread.
+    private final Map<String, String> responseHeaders = new LinkedHashMap<>();
+    private String subject = "";
+
+    ApiCall(Request request, Principal principal, boolean isCurrent, RecordStore store, AuditTrail trail) {
+        this.request = request;
+        this.principal = principal;
+        this.isCurrent = isCurrent;
+        this.store = store;
+        this.trail = trail;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    public Principal principal() {
+        return principal;
+    }
+
+    /** A parameter of the path. */
+    public String path(String name) {
+        return request.pathParameter(name);
+    }
+
+    /** A parameter of the query; it may be given once at most. */
+    public Optional<String> query(String name) {
+        List<String> values = request.queryParameters().getOrDefault(name, List.of());
+        if (values.size() > 1) {
+            throw ApiErrors.invalid("the parameter '" + name + "' is given twice");
+        }
+        return values.stream().findFirst();
+    }
+
+    /** A parameter of the query that counts something. */
+    public int count(String name, int defaultValue) {
+        Optional<String> text = query(name);
+        if (text.filter(digits -> !digits.matches("[0-9]{1,9}")).isPresent()) {
+            throw ApiErrors.invalid("the parameter '" + name + "' must be a whole number from 0 to 999999999");
+        }
+        return text.map(Integer::parseInt).orElse(defaultValue);
+    }
+
+    public Optional<String> header(String name) {
+        return Optional.ofNullable(request.headers().get(name));
+    }
+
+    /** Adds a header to a successful response. */
+    public void responseHeader(String name, String value) {
+        responseHeaders.put(name, value);
+    }
+
+    Map<String, String> responseHeaders() {
+        return responseHeaders;
+    }
+
+    /**
+     * The error for something that does not exist, or that the caller may not see. A node whose records may be outdated
+     * cannot tell, and a client such as Terraform must not conclude that its database is gone.
+     */
+    public HttpException missing(String what) {
+        return isCurrent
+                ? ApiErrors.notFound("there is no such " + what)
+                : ApiErrors.unavailable("this node knows no such " + what + ", but cannot reach the metadata group");
+    }
+
+    /**
+     * Adds a change to an owner's audit log, in the transaction that makes it.
+     *
+     * @param entity the id of what is changed
+     * @param detail its name, or what became of it
+     */
+    public void audit(RecordBatch batch, String owner, AuditAction action, String entity, String detail) {
+        subject = entity + " " + detail;
+        trail.add(
+                batch,
+                AuditEntryRecord.newBuilder()
+                        .setOwner(owner)
+                        .setActor(principal.actor())
+                        .setSource(principal.source())
+                        .setAddress(request.peer().remote().getHostString())
+                        .setAction(action.number())
+                        .setActionName(action.title())
+                        .setEntity(entity)
+                        .setDetail(detail));
+    }
+
+    /** The same for a change outside the record store. If this fails, only the node's audit log has it. */
+    public void audit(String owner, AuditAction action, String entity, String detail) {
+        subject = entity + " " + detail;
+        try {
+            store.change(batch -> audit(batch, owner, action, entity, detail));
+        } catch (CatalogException failed) {
+            LOG.warn("the audit log of {} may lack '{}' of {}: {}", owner, action.title(), entity, failed.getMessage());
+        }
+    }
+
+    /** What was last audited, for the node's audit log. */
+    String subject() {
+        return subject;
+    }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.api;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.http.ErrorFormat;
+import io.meridian.http.Handler;
+import io.meridian.http.Request;
+import io.meridian.http.Response;
+import io.meridian.http.Route;
+import io.meridian.http.Routes;
+import io.meridian.management.audit.AuditTrail;
+import io.meridian.management.identity.Principal;
+import io.meridian.router.audit.Audit;
+import io.meridian.router.audit.AuditEvent;
+import io.meridian.router.listener.ClientPort;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns endpoints into HTTP routes. It authenticates a request's head, and runs its handler on a virtual thread.
+ *
+ * <p>Before a handler runs, the node fetches the latest records, so that all nodes give the same answers and none
+ * accepts a revoked key. If that fails, a change is refused, and a read is answered from the node's copy and marked.
+ */
+public final class ApiDispatcher {
+    public static final int BODY_BYTES_MAX = 32 << 10;
+
+    /** Marks an answer from records that may be outdated. */
+    public static final String STALE_HEADER = "Meridian-Stale";
+
+    private static final Map<String, String> HEADERS = Map.of("X-Content-Type-Options", "nosniff");
+
+    /** The format of all errors, including those of the HTTP layer. */
+    public static final ErrorFormat ERRORS =
+            (status, message) -> ErrorFormat.JSON.render(status, message).withHeaders(HEADERS);
+
+    private final Logins logins;
+    private final RecordStore store;
+    private final AuditTrail trail;
+    private final Audit audit;
+    private final InFlight inFlight = new InFlight();
+
+    public ApiDispatcher(Logins logins, RecordStore store, AuditTrail trail, Audit audit) {
+        this.logins = logins;
+        this.store = store;
+        this.trail = trail;
+        this.audit = audit;
+    }
+
+    /** The routes of the endpoints, and of their OpenAPI document, which needs no credentials. */
+    public Routes routes(List<Endpoint> endpoints, String version) {
+        List<Route> routes = new ArrayList<>();
+        Response document = Response.of(HttpResponseStatus.OK, Response.JSON, OpenApi.of(endpoints, version))
+                .withHeaders(HEADERS);
+        routes.add(Route.anonymous(Route.GET, OpenApi.PATH, _ -> document.now()));
+        for (Endpoint endpoint : endpoints) {
+            for (Endpoint.Binding binding : endpoint.bindings()) {
+                Set<HttpMethod> methods =
+                        binding.method().equals(HttpMethod.GET) ? Route.GET : Set.of(binding.method());
+                routes.add(
+                        Route.authenticated(methods, binding.path(), BODY_BYTES_MAX, head -> accept(endpoint, head)));
+            }
+        }
+        return Routes.of(routes.toArray(Route[]::new));
+    }
+
+    private Handler accept(Endpoint endpoint, Request head) {
+        Logins.Attempt attempt = logins.begin(head);
+        return request -> logins.resolve(attempt, request)
+                .thenCompose(caller -> start(caller.actor(), () -> handle(endpoint, attempt, caller, request)));
+    }
+
+    private CompletableFuture<Response> start(String caller, Supplier<Response> work) {
+        inFlight.enter(caller);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return work.get();
+                    } finally {
+                        inFlight.leave(caller);
+                    }
+                },
+                task -> Thread.ofVirtual().name("management").start(task));
+    }
+
+    private Response handle(Endpoint endpoint, Logins.Attempt attempt, Principal presumed, Request request) {
+        ApiCall call = null;
+        try {
+            // Whether a key is read-only never changes, so this refusal needs no other node.
+            if (presumed.isReadOnly()) {
+                requirePermission(presumed, endpoint);
+            }
+            boolean isCurrent = sync(endpoint);
+            Principal caller = logins.confirm(attempt, request);
+            requirePermission(caller, endpoint);
+            call = new ApiCall(request, caller, isCurrent, store, trail);
+            if (!isCurrent) {
+                call.responseHeader(STALE_HEADER, "true");
+            }
+            Response response = endpoint.handler().apply(call);
+            record(endpoint, presumed, request, call, HttpResponseStatus.OK);
+            return response.withHeaders(HEADERS).withHeaders(call.responseHeaders());
+        } catch (RuntimeException failure) {
+            Response error =
+                    ERRORS.render(failure instanceof CatalogException refused ? ApiErrors.of(refused) : failure);
+            record(endpoint, presumed, request, call, error.status());
+            return error;
+        }
+    }
+
+    private boolean sync(Endpoint endpoint) {
+        if (!endpoint.permission().isChange()) {
+            return store.trySync();
+        }
+        store.sync();
+        return true;
+    }
+
+    private static void requirePermission(Principal caller, Endpoint endpoint) {
+        Optional<String> refusal = caller.refusal(endpoint.permission());
+        if (refusal.isPresent()) {
+            throw ApiErrors.forbidden(refusal.get());
+        }
+    }
+
+    /** Writes changes and denials to the node's audit log, without the path or body, which may hold a secret. */
+    private void record(
+            Endpoint endpoint, Principal caller, Request request, @Nullable ApiCall call, HttpResponseStatus status) {
+        AuditEvent.Result result =
+                switch (status.code()) {
+                    case 200 -> AuditEvent.Result.DONE;
+                    case 401, 403 -> AuditEvent.Result.DENIED;
+                    case 500, 504 -> AuditEvent.Result.UNKNOWN;
+                    default -> AuditEvent.Result.REFUSED;
+                };
+        if (endpoint.permission().isChange() || result == AuditEvent.Result.DENIED) {
+            audit.record(new AuditEvent(
+                    AuditEvent.Kind.ORDER,
+                    caller.actor(),
+                    "",
+                    ClientPort.text(request.peer().remote()),
+                    (endpoint.name() + " " + (call == null ? "" : call.subject())).strip(),
+                    result,
+                    result == AuditEvent.Result.DONE ? "" : status.toString()));
+        }
+    }
+
+    /** Refuses further requests, and waits for the current ones. Returns whether they have ended in time. */
+    public boolean drain(Duration timeout) throws InterruptedException {
+        return inFlight.drain(timeout);
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.api;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.http.HttpException;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** The errors of the API. Their messages reach clients and audit logs, so they must not quote a secret. */
+public final class ApiErrors {
+    private static final int NAME_CHARS_MAX = 100;
+
+    /** Control characters, line breaks, unpaired surrogates, and invisible ones such as bidirectional overrides. */
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+    private ApiErrors() {}
+
+    public static HttpException invalid(String message) {
+        return new HttpException(HttpResponseStatus.BAD_REQUEST, message);
+    }
+
+    public static HttpException forbidden(String message) {
+        return new HttpException(HttpResponseStatus.FORBIDDEN, message);
+    }
+
+    /** See also {@link ApiCall#missing}. */
+    public static HttpException notFound(String message) {
+        return new HttpException(HttpResponseStatus.NOT_FOUND, message);
+    }
+
+    public static HttpException conflict(String message) {
+        return new HttpException(HttpResponseStatus.CONFLICT, message);
+    }
+
+    /** Nothing was changed, and a retry may succeed. */
+    public static HttpException unavailable(String message) {
+        return new HttpException(
+                HttpResponseStatus.SERVICE_UNAVAILABLE, "not applied: " + message, Map.of("Retry-After", "1"));
+    }
+
+    /** The request may have taken effect, or may still. */
+    public static HttpException unknownOutcome(String message) {
+        return new HttpException(HttpResponseStatus.GATEWAY_TIMEOUT, "unknown outcome: " + message);
+    }
+
+    static HttpException tooManyRequests(String message, long retrySeconds) {
+        return new HttpException(
+                HttpResponseStatus.TOO_MANY_REQUESTS, message, Map.of("Retry-After", Long.toString(retrySeconds)));
+    }
+
+    static HttpException of(CatalogException failure) {
+        String message = failure.getMessage();
+        return switch (failure.kind()) {
+            case INVALID -> invalid(message);
+            case NOT_FOUND -> notFound(message);
+            case CONFLICT -> conflict(message);
+            case NEEDS_UPGRADE, UNAVAILABLE -> unavailable(message);
+            case UNKNOWN -> unknownOutcome(message);
+        };
+    }
+
+    /** Runs a parser, and turns its IllegalArgumentException into status 400. */
+    public static <T> T validated(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException refused) {
+            throw invalid(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /** Returns a name that a user has chosen, unless it is unfit for display. */
+    public static String requireName(String field, String text) {
+        if (text.isEmpty()
+                || text.length() > NAME_CHARS_MAX
+                || !text.strip().equals(text)
+                || UNPRINTABLE.matcher(text).find()) {
+            throw invalid("'" + field + "' must have 1 to " + NAME_CHARS_MAX
+                    + " characters, no control characters, and no space at either end");
+        }
+        return text;
+    }
+}

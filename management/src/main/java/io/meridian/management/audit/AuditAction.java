@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.audit;
+
+/** The kinds of changes in an owner's audit log. The numbers are stored and shown to clients, and never change. */
+public enum AuditAction {
+    CREATE_DATABASE(1, "Create Database"),
+    UPDATE_DATABASE(2, "Update Database"),
+    DELETE_DATABASE(3, "Delete Database"),
+    RESET_PASSWORD(4, "Reset Password"),
+    MOVE_DATABASE(5, "Move Database"),
+    CREATE_TEAM(10, "Create Team"),
+    DELETE_TEAM(11, "Delete Team"),
+    ADD_MEMBER(12, "Add Team Member"),
+    REMOVE_MEMBER(13, "Remove Team Member"),
+    CREATE_API_KEY(20, "Create API Key"),
+    REVOKE_API_KEY(21, "Revoke API Key");
+
+    private final int number;
+    private final String title;
+
+    AuditAction(int number, String title) {
+        this.number = number;
+        this.title = title;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public String title() {
+        return title;
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.identity;
+
+import io.meridian.router.budget.RateLimiter;
+import java.net.InetSocketAddress;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits how often each client may present a wrong key. An IPv6 client is its /64 network. Thread-safe.
+ *
+ * <p>A full table forgets the client that failed longest ago, so that no number of strangers blocks anyone else.
+ */
+public final class FailedLogins {
+    public static final int BURST = 10;
+
+    static final int CLIENTS_MAX = 16_384;
+
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
+    private static final int IPV6_NETWORK_BYTES = 8;
+    private static final RateLimiter LIMITER = new RateLimiter((BURST - 1) * INTERVAL_NANOS, BURST * INTERVAL_NANOS);
+
+    private final LongSupplier nanos;
+    // The limiter's state by client, in the order of their last failures.
+    private final SequencedMap<String, Long> arrivals = new LinkedHashMap<>();
+
+    public FailedLogins(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /** Identifies a client for limits per address. */
+    public static String clientOf(InetSocketAddress address) {
+        if (address.isUnresolved()) {
+            return "";
+        }
+        byte[] bytes = address.getAddress().getAddress();
+        return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_NETWORK_BYTES));
+    }
+
+    /** How long a client must wait before its next attempt; 0 if it need not. */
+    public synchronized long waitNanos(InetSocketAddress address) {
+        Long arrival = arrivals.get(clientOf(address));
+        return arrival == null ? 0 : LIMITER.waitNanos(arrival, nanos.getAsLong());
+    }
+
+    public synchronized void add(InetSocketAddress address) {
+        String client = clientOf(address);
+        long now = nanos.getAsLong();
+        long arrival = LIMITER.charge(arrivals.getOrDefault(client, now), now, INTERVAL_NANOS);
+        arrivals.putLast(client, LIMITER.capped(arrival, now));
+        if (arrivals.size() > CLIENTS_MAX) {
+            arrivals.pollFirstEntry();
+        }
+    }
+}

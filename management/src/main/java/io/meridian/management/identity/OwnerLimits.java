@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.identity;
+
+/**
+ * How much one account or team may have.
+ *
+ * @param dedicated how many of its databases may have a group of their own
+ * @param teams how many teams an account may own
+ */
+public record OwnerLimits(int databases, int dedicated, int teams, int members, int apiKeys, int auditEntries) {}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.identity;
+
+import io.meridian.control.operation.Operation;
+import io.meridian.control.operation.Operator;
+import io.meridian.metadata.AccessToken;
+import io.meridian.proto.ApiKeyRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds the caller that a credential stands for. It never blocks, and is as current as the node's copy of the records.
+ *
+ * <p>Only named operators count. Unlike the admin port, this accepts neither the peer secret nor, in a cluster without
+ * any secret, everyone.
+ */
+public final class Principals {
+    private final Accounts accounts;
+    private final Map<AccessToken, Operator> operators = new HashMap<>();
+    private final ApiKeys keys;
+    private final Teams teams;
+
+    public Principals(Accounts accounts, List<Operator> operators, ApiKeys keys, Teams teams) {
+        this.accounts = accounts;
+        this.keys = keys;
+        this.teams = teams;
+        operators.forEach(operator -> this.operators.put(operator.token(), operator));
+    }
+
+    public Optional<Principal> find(Credential credential) {
+        return findGenerated(credential).or(() -> findAccount(credential)).or(() -> findOperator(credential));
+    }
+
+    /** Finds the caller only if its key was created at run time, and so cannot be guessed. */
+    public Optional<Principal> findGenerated(Credential credential) {
+        return keys.find(credential.secret())
+                .flatMap(key -> accounts.find(key.getAccount())
+                        .filter(account -> isNamed(account, credential))
+                        .flatMap(_ -> roleOf(key))
+                        .map(role -> new Principal(
+                                Principal.Kind.ACCOUNT,
+                                key.getAccount(),
+                                ApiKeys.ownerOf(key),
+                                role,
+                                key.getReadOnly(),
+                                "API_KEY - " + key.getName())));
+    }
+
+    /** A team's key has the role that its account has now. */
+    private Optional<TeamRole> roleOf(ApiKeyRecord key) {
+        return key.getTeam().isEmpty()
+                ? Optional.of(TeamRole.OWNER)
+                : teams.find(key.getTeam()).flatMap(team -> Teams.roleOf(team, key.getAccount()));
+    }
+
+    private Optional<Principal> findAccount(Credential credential) {
+        return accounts.withKey(credential.secret())
+                .filter(account -> isNamed(account, credential))
+                .map(account -> new Principal(
+                        Principal.Kind.ACCOUNT,
+                        account.name(),
+                        account.name(),
+                        TeamRole.OWNER,
+                        account.isReadOnly(),
+                        "CONFIGURED_KEY"));
+    }
+
+    private Optional<Principal> findOperator(Credential credential) {
+        return Optional.ofNullable(operators.get(credential.secret()))
+                .filter(operator ->
+                        credential.name().map(operator.name()::equals).orElse(true))
+                .map(operator -> new Principal(
+                        Principal.Kind.OPERATOR,
+                        operator.name(),
+                        Owners.OPERATORS,
+                        TeamRole.OWNER,
+                        operator.role() != Operation.Role.ADMIN,
+                        "OPERATOR_TOKEN"));
+    }
+
+    private static boolean isNamed(Account account, Credential credential) {
+        return credential.name().map(account::isNamed).orElse(true);
+    }
+
+    /** The account that a failed login named, for the audit log; empty unless it exists, as it may be a secret. */
+    public String claimedName(Credential credential) {
+        return credential.name().flatMap(accounts::find).map(Account::name).orElse("");
+    }
+}

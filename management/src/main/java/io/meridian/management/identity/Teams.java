@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.identity;
+
+import com.google.protobuf.ByteString;
+import io.meridian.control.catalog.RecordBatch;
+import io.meridian.control.catalog.RecordStore;
+import io.meridian.proto.TeamRecord;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The teams, stored as {@code team/ID}. Reads use the node's copy of the records, and never block. */
+public final class Teams {
+    private static final String PREFIX = "team/";
+
+    private final RecordStore store;
+
+    public Teams(RecordStore store) {
+        this.store = store;
+    }
+
+    public Optional<TeamRecord> find(String id) {
+        return store.get(PREFIX + id).map(stored -> parse(stored.value()));
+    }
+
+    public Stream<TeamRecord> all() {
+        return store.stream(PREFIX).map(stored -> parse(stored.value()));
+    }
+
+    /** Reads a team in a transaction, which then fails if the team changes. */
+    public static Optional<TeamRecord> read(RecordBatch batch, String id) {
+        return batch.get(PREFIX + id).map(Teams::parse);
+    }
+
+    public static void write(RecordBatch batch, TeamRecord team) {
+        batch.put(PREFIX + team.getId(), team.toByteString());
+    }
+
+    public static void delete(RecordBatch batch, String id) {
+        batch.delete(PREFIX + id);
+    }
+
+    /** An account's role; empty if it is not a member. */
+    public static Optional<TeamRole> roleOf(TeamRecord team, String account) {
+        return team.getMembersList().stream()
+                .filter(member -> member.getAccount().equals(account))
+                .findFirst()
+                .flatMap(member -> TeamRole.parse(member.getRole()));
+    }
+
+    /** The role in which a caller acts on a team; empty if it may not know that the team exists. */
+    public static Optional<TeamRole> roleOf(TeamRecord team, Principal caller) {
+        if (caller.isOperator()) {
+            return Optional.of(TeamRole.OWNER);
+        }
+        boolean isInScope = caller.team().map(team.getId()::equals).orElse(true);
+        return isInScope ? roleOf(team, caller.name()) : Optional.empty();
+    }
+
+    /** The account that owns a team. */
+    public static String ownerOf(TeamRecord team) {
+        return team.getMembers(0).getAccount();
+    }
+
+    private static TeamRecord parse(ByteString value) {
+        return Stored.parse(TeamRecord.parser(), value);
+    }
+}

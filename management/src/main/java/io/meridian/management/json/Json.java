@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.json;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+
+/** Reads and writes the records of requests and results. The first use loads Jackson, which takes a while. */
+public final class Json {
+    private static final int DEPTH_MAX = 16;
+    private static final int STRING_CHARS_MAX = 1_024;
+    private static final int NUMBER_CHARS_MAX = 32;
+
+    private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =
+            new PropertyNamingStrategies.SnakeCaseStrategy();
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(DEPTH_MAX)
+                            .maxStringLength(STRING_CHARS_MAX)
+                            .maxNameLength(STRING_CHARS_MAX)
+                            .maxNumberLength(NUMBER_CHARS_MAX)
+                            .build())
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    // Otherwise the field names that clients send would stay in a shared table.
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build())
+            .propertyNamingStrategy(NAMES)
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+
+    private Json() {}
+
+    static String nameOf(RecordComponent component) {
+        JsonProperty explicit = component.getAccessor().getAnnotation(JsonProperty.class);
+        return explicit == null || explicit.value().isEmpty() ? NAMES.translate(component.getName()) : explicit.value();
+    }
+
+    /**
+     * Parses a request body. An empty body and {@code null} count as {@code {}}.
+     *
+     * @throws IllegalArgumentException if it is malformed; the message quotes nothing from it
+     */
+    public static JsonNode parse(byte[] body) {
+        try {
+            JsonNode value = MAPPER.readTree(body);
+            return value.isMissingNode() || value.isNull() ? MAPPER.createObjectNode() : value;
+        } catch (StreamConstraintsException _) {
+            throw new IllegalArgumentException("the body exceeds a limit: %d levels, strings of %d characters, "
+                            .formatted(DEPTH_MAX, STRING_CHARS_MAX)
+                    + "numbers of " + NUMBER_CHARS_MAX + " digits");
+        } catch (IOException _) {
+            throw new IllegalArgumentException("the body is not valid JSON, or has a field twice");
+        }
+    }
+
+    /** Converts a value that has passed {@link Shape#check} for this type. */
+    public static <T> T convert(JsonNode value, Class<T> type) {
+        try {
+            return MAPPER.treeToValue(value, type);
+        } catch (JsonProcessingException bug) {
+            throw new IllegalStateException("cannot read " + type.getName(), bug);
+        }
+    }
+
+    /** Serializes a value; fields that are null are left out. */
+    public static byte[] write(Object value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException bug) {
+            throw new IllegalStateException("cannot write " + value.getClass().getName(), bug);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.plan;
+
+import io.meridian.management.json.Doc;
+import io.meridian.proto.LimitsRecord;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of a database or a plan in the API. An absent one is the node's; in a request it stays as it is. */
+public record DatabaseLimits(
+        @Doc("For keys and values.") @Nullable Long memoryBytes,
+        @Doc("Per node.") @Nullable Long commandsPerSecond,
+        @Doc("Over all nodes, per UTC day.") @Nullable Long commandsPerDay,
+        @Doc("Per node.") @Nullable Long connections,
+        @Nullable Long requestBytes,
+        @Nullable Long replyBytes,
+        @Doc("How many steps one script may run.") @Nullable Long scriptSteps,
+
+        @Doc("How much of a node's time slow commands may take; 0 for no limit.") @Nullable
+        Long creditMillisPerMinute,
+
+        @Doc("The idle time after which it leaves memory; 0 for never.") @Nullable
+        Long sleepAfterMillis) {
+    public static DatabaseLimits of(LimitsRecord limits) {
+        return new DatabaseLimits(
+                Limit.MEMORY_BYTES.of(limits),
+                Limit.COMMANDS_PER_SECOND.of(limits),
+                Limit.COMMANDS_PER_DAY.of(limits),
+                Limit.CONNECTIONS.of(limits),
+                Limit.REQUEST_BYTES.of(limits),
+                Limit.REPLY_BYTES.of(limits),
+                Limit.SCRIPT_STEPS.of(limits),
+                Limit.CREDIT_MILLIS_PER_MINUTE.of(limits),
+                Limit.SLEEP_AFTER_MILLIS.of(limits));
+    }
+
+    public @Nullable Long valueOf(Limit limit) {
+        return switch (limit) {
+            case MEMORY_BYTES -> memoryBytes;
+            case COMMANDS_PER_SECOND -> commandsPerSecond;
+            case COMMANDS_PER_DAY -> commandsPerDay;
+            case CONNECTIONS -> connections;
+            case REQUEST_BYTES -> requestBytes;
+            case REPLY_BYTES -> replyBytes;
+            case SCRIPT_STEPS -> scriptSteps;
+            case CREDIT_MILLIS_PER_MINUTE -> creditMillisPerMinute;
+            case SLEEP_AFTER_MILLIS -> sleepAfterMillis;
+        };
+    }
+}

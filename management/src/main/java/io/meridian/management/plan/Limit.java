@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.plan;
+
+import io.meridian.proto.LimitsRecord;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** One limit of a database, with its valid range. */
+public enum Limit {
+    MEMORY_BYTES(1L << 20, 64L << 40),
+    COMMANDS_PER_SECOND(1, 100_000_000),
+    COMMANDS_PER_DAY(1, 1_000_000_000_000L),
+    CONNECTIONS(1, 1_000_000),
+    REQUEST_BYTES(1L << 10, 70L << 20),
+    REPLY_BYTES(1L << 10, 70L << 20),
+    SCRIPT_STEPS(10_000, 100_000_000),
+    CREDIT_MILLIS_PER_MINUTE(1, 60_000),
+    SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L);
+
+    private final long min;
+    private final long max;
+
+    Limit(long min, long max) {
+        this.min = min;
+        this.max = max;
+    }
+
+    /** The name in the API. */
+    public String field() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    private boolean isUnlimitedAtZero() {
+        return this == CREDIT_MILLIS_PER_MINUTE || this == SLEEP_AFTER_MILLIS;
+    }
+
+    public boolean accepts(long value) {
+        return (value >= min && value <= max) || (value == 0 && isUnlimitedAtZero());
+    }
+
+    /** Completes the phrase "must be ...". */
+    public String range() {
+        return "from " + min + " to " + max + (isUnlimitedAtZero() ? ", or 0 for no limit" : "");
+    }
+
+    /** Whether a value allows more than these limits do. */
+    public boolean exceeds(long value, LimitsRecord limits) {
+        Long allowed = of(limits);
+        return allowed != null && allowed != 0 && (value == 0 || value > allowed);
+    }
+
+    /** Null if the limit is not set. */
+    public @Nullable Long of(LimitsRecord limits) {
+        return switch (this) {
+            case MEMORY_BYTES -> ifSet(limits.hasMemoryBytes(), limits.getMemoryBytes());
+            case COMMANDS_PER_SECOND -> ifSet(limits.hasCommandsPerSecond(), limits.getCommandsPerSecond());
+            case COMMANDS_PER_DAY -> ifSet(limits.hasCommandsPerDay(), limits.getCommandsPerDay());
+            case CONNECTIONS -> ifSet(limits.hasConnections(), limits.getConnections());
+            case REQUEST_BYTES -> ifSet(limits.hasRequestBytes(), limits.getRequestBytes());
+            case REPLY_BYTES -> ifSet(limits.hasReplyBytes(), limits.getReplyBytes());
+            case SCRIPT_STEPS -> ifSet(limits.hasScriptSteps(), limits.getScriptSteps());
+            case CREDIT_MILLIS_PER_MINUTE ->
+                ifSet(limits.hasCreditMillisPerMinute(), limits.getCreditMillisPerMinute());
+            case SLEEP_AFTER_MILLIS -> ifSet(limits.hasSleepAfterMillis(), limits.getSleepAfterMillis());
+        };
+    }
+
+    private static @Nullable Long ifSet(boolean isSet, long value) {
+        return isSet ? value : null;
+    }
+
+    /** Sets a value that {@link #accepts} has passed. */
+    public void set(LimitsRecord.Builder limits, long value) {
+        switch (this) {
+            case MEMORY_BYTES -> limits.setMemoryBytes(value);
+            case COMMANDS_PER_SECOND -> limits.setCommandsPerSecond(Math.toIntExact(value));
+            case COMMANDS_PER_DAY -> limits.setCommandsPerDay(value);
+            case CONNECTIONS -> limits.setConnections(Math.toIntExact(value));
+            case REQUEST_BYTES -> limits.setRequestBytes(value);
+            case REPLY_BYTES -> limits.setReplyBytes(value);
+            case SCRIPT_STEPS -> limits.setScriptSteps(value);
+            case CREDIT_MILLIS_PER_MINUTE -> limits.setCreditMillisPerMinute(value);
+            case SLEEP_AFTER_MILLIS -> limits.setSleepAfterMillis(value);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.catalog.RecordBatch;
+import io.meridian.control.placement.Locations;
+import io.meridian.management.account.Directory;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.audit.AuditAction;
+import io.meridian.management.identity.OwnerLimits;
+import io.meridian.management.identity.OwnerVersions;
+import io.meridian.management.identity.Owners;
+import io.meridian.management.identity.Teams;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.PlacementRecord;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Changes databases for a caller. The check of the owner, the owner's limits and the audit entry are part of each
+ * change's transaction, so they hold even if another node moves the database or deletes its team meanwhile.
+ */
+public final class DatabaseChanges {
+    /** Further below the limit than this, an owner's creations run in parallel: too few are in flight to exceed it. */
+    private static final int PARALLEL_MARGIN = 256;
+
+    private final ManagedDatabases databases;
+    private final DatabaseLookup lookup;
+    private final DatabaseOptions options;
+    private final Directory directory;
+    private final Locations locations;
+
+    public DatabaseChanges(
+            ManagedDatabases databases,
+            DatabaseLookup lookup,
+            DatabaseOptions options,
+            Directory directory,
+            Locations locations) {
+        this.locations = locations;
+        this.databases = databases;
+        this.lookup = lookup;
+        this.options = options;
+        this.directory = directory;
+    }
+
+    ManagedDatabases.Issued create(ApiCall call, String requestId, Consumer<DatabaseEdit> settings) {
+        DatabaseEdit edit = new DatabaseEdit(
+                DatabaseRecord.getDefaultInstance(), PlacementRecord.getDefaultInstance(), call.principal(), options);
+        settings.accept(edit);
+        DatabaseRecord draft = edit.draft();
+        // Checked before the transaction too, because a group may be created for the database first.
+        requireRoom(call, draft, true, draft.getPlacement().getDedicated());
+        return databases.create(draft, requestId, (record, batch) -> {
+            admit(call, batch, record, true, record.getPlacement().getDedicated());
+            call.audit(batch, record.getOwner(), AuditAction.CREATE_DATABASE, record.getUuid(), record.getLabel());
+        });
+    }
+
+    DatabaseRecord update(ApiCall call, String id, Consumer<DatabaseEdit> changes) {
+        return update(call, id, changes, _ -> {});
+    }
+
+    /** @param check runs in the transaction, and may throw to refuse */
+    DatabaseRecord update(ApiCall call, String id, Consumer<DatabaseEdit> changes, Consumer<RecordBatch> check) {
+        AtomicReference<Consumer<RecordBatch>> rest = new AtomicReference<>(_ -> {});
+        return databases.update(
+                lookup.requireManaged(call, id).getUuid(),
+                before -> {
+                    requireOwner(call, before);
+                    DatabaseEdit edit = new DatabaseEdit(
+                            before, Placements.promised(before, locations.of(before)), call.principal(), options);
+                    changes.accept(edit);
+                    DatabaseRecord after = edit.result(locations);
+                    rest.set(check.andThen(batch -> completeUpdate(call, batch, before, after, edit.summary())));
+                    return after;
+                },
+                batch -> rest.get().accept(batch));
+    }
+
+    private void completeUpdate(
+            ApiCall call, RecordBatch batch, DatabaseRecord before, DatabaseRecord after, String summary) {
+        if (after.equals(before)) {
+            return;
+        }
+        boolean isMove = !after.getOwner().equals(before.getOwner());
+        boolean addsDedicated = after.getPlacement().getDedicated()
+                && (isMove || !before.getPlacement().getDedicated());
+        if (isMove || addsDedicated) {
+            admit(call, batch, after, isMove, addsDedicated);
+        }
+        AuditAction action = isMove ? AuditAction.MOVE_DATABASE : AuditAction.UPDATE_DATABASE;
+        String detail = after.getLabel() + ": " + summary;
+        Stream.of(before.getOwner(), after.getOwner())
+                .distinct()
+                .forEach(owner -> call.audit(batch, owner, action, after.getUuid(), detail));
+    }
+
+    ManagedDatabases.Issued rotateTokens(ApiCall call, String id) {
+        return databases.rotateTokens(lookup.requireManaged(call, id).getUuid(), (record, batch) -> {
+            requireOwner(call, record);
+            call.audit(batch, record.getOwner(), AuditAction.RESET_PASSWORD, record.getUuid(), record.getLabel());
+        });
+    }
+
+    void delete(ApiCall call, String id) {
+        // A request that is repeated after an unknown outcome finishes the deletion.
+        boolean isBegun = databases
+                .records()
+                .find(id)
+                .filter(record -> record.getState() == DatabaseRecord.State.DELETING
+                        && call.principal().sees(record.getOwner()))
+                .isPresent();
+        databases.delete(isBegun ? id : lookup.requireManaged(call, id).getUuid(), (record, batch) -> {
+            requireOwner(call, record);
+            call.audit(batch, record.getOwner(), AuditAction.DELETE_DATABASE, record.getUuid(), record.getLabel());
+        });
+    }
+
+    private static void requireOwner(ApiCall call, DatabaseRecord record) {
+        if (!call.principal().sees(record.getOwner())) {
+            throw call.missing("database");
+        }
+    }
+
+    /** The owner that a request names: only an operator may name another than the caller's. */
+    String resolveOwner(ApiCall call, String named) {
+        if (named.equals(call.principal().owner())) {
+            return named;
+        }
+        if (!call.principal().isOperator()) {
+            throw ApiErrors.forbidden("only an operator may set 'owner'");
+        }
+        return Owners.teamOf(named)
+                .map(team -> directory.membership(call, team).owner())
+                .orElseGet(() -> directory.account(named).name());
+    }
+
+    /** Makes a transaction that gives an owner a database, or a dedicated group, depend on the owner and its limits. */
+    private void admit(ApiCall call, RecordBatch batch, DatabaseRecord record, boolean addsOne, boolean addsDedicated) {
+        String owner = record.getOwner();
+        if (Owners.teamOf(owner)
+                .filter(team -> Teams.read(batch, team).isEmpty())
+                .isPresent()) {
+            throw call.missing("team");
+        }
+        boolean isNearLimit = addsDedicated
+                || othersOf(record).count() + PARALLEL_MARGIN
+                        >= directory.limits().databases();
+        if (isNearLimit && !call.principal().isOperator()) {
+            directory.versions().freeze(batch, owner);
+            requireRoom(call, record, addsOne, addsDedicated);
+        }
+        OwnerVersions.add(batch, owner);
+    }
+
+    private void requireRoom(ApiCall call, DatabaseRecord record, boolean addsOne, boolean addsDedicated) {
+        if (call.principal().isOperator()) {
+            return;
+        }
+        OwnerLimits limits = directory.limits();
+        if (addsOne) {
+            Directory.requireRoom(othersOf(record).count(), limits.databases(), "databases", "databases");
+        }
+        if (addsDedicated) {
+            long dedicated = othersOf(record)
+                    .filter(other -> other.getPlacement().getDedicated())
+                    .count();
+            Directory.requireRoom(dedicated, limits.dedicated(), "dedicated databases", "dedicated");
+        }
+    }
+
+    /** The owner's other databases. One with the same label is this one, or makes the catalog refuse the change. */
+    private Stream<DatabaseRecord> othersOf(DatabaseRecord record) {
+        return databases
+                .records()
+                .all()
+                .filter(other -> other.getOwner().equals(record.getOwner())
+                        && other.getState() != DatabaseRecord.State.DELETING
+                        && !other.getLabel().equals(record.getLabel()));
+    }
+}

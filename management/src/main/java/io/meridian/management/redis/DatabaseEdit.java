@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.control.placement.Locations;
+import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.identity.Principal;
+import io.meridian.management.plan.DatabaseLimits;
+import io.meridian.management.plan.Limit;
+import io.meridian.management.plan.Plan;
+import io.meridian.metadata.AddressList;
+import io.meridian.metadata.Consistency;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.PlacementRecord;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Validates a caller's changes to one record, and collects them. A null argument leaves its setting as it is. */
+final class DatabaseEdit {
+    private static final int READ_REGIONS_MAX = 64;
+
+    private final DatabaseRecord.Builder record;
+    private final PlacementRecord promised;
+    private final PlacementRecord.Builder placement;
+    private final Principal caller;
+    private final DatabaseOptions options;
+    private final Set<String> changed = new LinkedHashSet<>();
+
+    /** @param promised see {@link Placements#promised} */
+    DatabaseEdit(DatabaseRecord before, PlacementRecord promised, Principal caller, DatabaseOptions options) {
+        this.promised = promised;
+        this.placement = promised.toBuilder();
+        this.record = before.toBuilder();
+        this.caller = caller;
+        this.options = options;
+    }
+
+    /** The record of a new database. */
+    DatabaseRecord draft() {
+        return record.setPlacement(placement).build();
+    }
+
+    /** The next record of an existing database. Throws if its new placement needs a group that may not be added. */
+    DatabaseRecord result(Locations locations) {
+        if (placement.build().equals(promised)) {
+            return record.build();
+        }
+        if (!placement.getHome().equals(promised.getHome())) {
+            record.setRelocation(DatabaseRecord.Relocation.NEW_HOME);
+        }
+        return locations.withReadRegions(draft(), placement.getReadRegionsList());
+    }
+
+    /** What was set, for the audit log. */
+    String summary() {
+        return String.join(", ", changed);
+    }
+
+    DatabaseEdit label(@Nullable String label) {
+        if (label != null) {
+            record.setLabel(label);
+            changed.add("name");
+        }
+        return this;
+    }
+
+    DatabaseEdit home(@Nullable String word) {
+        if (word != null) {
+            String home = options.regions().require(word);
+            String former = placement.getHome();
+            List<Echoed.Spelling> kept = Echoed.readRegions(record, former, placement.getReadRegionsList()).stream()
+                    .filter(read -> !read.word().equals(word))
+                    .filter(read ->
+                            home.equals(former) || !List.of(home, former).contains(read.region()))
+                    .toList();
+            placement.setHome(home);
+            Echoed.spellHome(record, new Echoed.Spelling(word, home));
+            setReadRegions(kept);
+            changed.add("primary region " + home);
+        }
+        return this;
+    }
+
+    DatabaseEdit readRegions(@Nullable List<String> words) {
+        if (words != null) {
+            if (words.size() > READ_REGIONS_MAX) {
+                throw ApiErrors.invalid("'read_regions' may have " + READ_REGIONS_MAX + " entries at most");
+            }
+            String homeWord = Echoed.home(record, placement.getHome());
+            if (words.contains(homeWord)) {
+                throw ApiErrors.invalid("the primary region cannot be a read region too");
+            }
+            Echoed.spellHome(record, new Echoed.Spelling(homeWord, placement.getHome()));
+            setReadRegions(words.stream()
+                    .distinct()
+                    .map(word -> new Echoed.Spelling(word, options.regions().require(word)))
+                    .toList());
+            changed.add("read regions " + placement.getReadRegionsList());
+        }
+        return this;
+    }
+
+    private void setReadRegions(List<Echoed.Spelling> spellings) {
+        placement
+                .clearReadRegions()
+                .addAllReadRegions(spellings.stream()
+                        .map(Echoed.Spelling::region)
+                        .filter(region -> !region.equals(placement.getHome()))
+                        .distinct()
+                        .sorted()
+                        .toList());
+        Echoed.spellReadRegions(record, spellings);
+    }
+
+    DatabaseEdit dedicated(@Nullable Boolean isDedicated) {
+        if (isDedicated != null) {
+            placement.setDedicated(isDedicated);
+            changed.add("dedicated " + isDedicated);
+        }
+        return this;
+    }
+
+    /** Replaces all limits by the plan's. */
+    DatabaseEdit plan(@Nullable String name) {
+        if (name != null) {
+            List<Plan> offered = options.plansFor(caller);
+            Plan plan = offered.stream()
+                    .filter(candidate -> candidate.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> ApiErrors.invalid("there is no such plan; the plans are "
+                            + offered.stream().map(Plan::name).collect(Collectors.joining(", "))));
+            record.setPlan(plan.name()).setLimits(plan.limits());
+            changed.add("plan " + plan.name());
+        }
+        return this;
+    }
+
+    DatabaseEdit limits(@Nullable DatabaseLimits limits) {
+        for (Limit limit : Limit.values()) {
+            Long value = limits == null ? null : limits.valueOf(limit);
+            if (value != null) {
+                setLimit(limit, value);
+            }
+        }
+        return this;
+    }
+
+    private void setLimit(Limit limit, long value) {
+        if (!limit.accepts(value)) {
+            throw ApiErrors.invalid("'limits." + limit.field() + "' must be " + limit.range());
+        }
+        // What an operator has granted may be kept or lowered.
+        boolean exceedsPlan = options.plans()
+                .find(record.getPlan())
+                .map(plan -> limit.exceeds(value, plan.limits()))
+                .orElse(true);
+        if (!caller.isOperator() && exceedsPlan && limit.exceeds(value, record.getLimits())) {
+            throw ApiErrors.forbidden("'limits." + limit.field()
+                    + "' exceeds the database's plan: choose another plan, or ask an operator");
+        }
+        limit.set(record.getLimitsBuilder(), value);
+        changed.add(limit.field() + " " + value);
+    }
+
+    /** Turning it on keeps a policy that already evicts. */
+    DatabaseEdit eviction(@Nullable Boolean isOn) {
+        boolean evicts = !record.getEvictionPolicy().isEmpty();
+        if (isOn == null || isOn == evicts) {
+            return this;
+        }
+        return evictionPolicy((isOn ? EvictionPolicy.ALLKEYS_LRU : EvictionPolicy.NOEVICTION).configName());
+    }
+
+    DatabaseEdit evictionPolicy(@Nullable String name) {
+        if (name != null) {
+            List<String> names = Stream.of(EvictionPolicy.values())
+                    .map(EvictionPolicy::configName)
+                    .toList();
+            if (!names.contains(name)) {
+                throw ApiErrors.invalid("'eviction_policy' must be one of " + String.join(", ", names));
+            }
+            record.setEvictionPolicy(EvictionPolicy.of(name).evicts() ? name : "");
+            changed.add("eviction " + name);
+        }
+        return this;
+    }
+
+    DatabaseEdit consistency(@Nullable DefaultConsistency levels) {
+        if (levels != null && levels.resp() != null) {
+            record.setRespConsistency(level("resp", levels.resp()));
+        }
+        if (levels != null && levels.rest() != null) {
+            record.setRestConsistency(level("rest", levels.rest()));
+        }
+        return this;
+    }
+
+    private String level(String protocol, String text) {
+        try {
+            String level = Consistency.parse(text).text();
+            changed.add(protocol + " consistency " + level);
+            return level;
+        } catch (IllegalArgumentException _) {
+            throw ApiErrors.invalid("'consistency." + protocol + "' must be " + Consistency.EXPECTED);
+        }
+    }
+
+    DatabaseEdit allowedIps(@Nullable List<String> entries) {
+        if (entries != null) {
+            record.clearAllowedIps()
+                    .addAllAllowedIps(ApiErrors.validated(() -> AddressList.parse(entries))
+                            .entries());
+            changed.add("allow-list of " + entries.size());
+        }
+        return this;
+    }
+
+    DatabaseEdit requiresSignature(@Nullable Boolean isRequired) {
+        if (isRequired != null) {
+            if (isRequired && !options.hasSigningKeys()) {
+                throw ApiErrors.invalid("signed requests need the setting 'management.token-key'");
+            }
+            record.setRequiresSignature(isRequired);
+            changed.add("requires signature " + isRequired);
+        }
+        return this;
+    }
+
+    DatabaseEdit budget(@Nullable Long budget) {
+        if (budget != null) {
+            if (budget < 0) {
+                throw ApiErrors.invalid("'budget' must not be negative");
+            }
+            record.setBudget(budget);
+            changed.add("budget " + budget);
+        }
+        return this;
+    }
+
+    /** Sets one of the flags in {@link Echoed}. */
+    DatabaseEdit echo(String name, @Nullable Boolean value) {
+        if (value != null) {
+            record.putEchoed(name, value.toString());
+            changed.add(name + " " + value);
+        }
+        return this;
+    }
+
+    /** The caller must have checked that it may give the database to this owner. */
+    DatabaseEdit owner(@Nullable String owner) {
+        if (owner != null) {
+            record.setOwner(owner);
+            changed.add("owner " + owner);
+        }
+        return this;
+    }
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.Permission;
+import io.meridian.management.json.Doc;
+import io.meridian.management.plan.DatabaseLimits;
+import io.meridian.management.plan.Plans;
+import io.meridian.metadata.Consistency;
+import io.meridian.proto.DatabaseRecord;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates, lists, shows, updates and deletes databases. */
+public final class DatabaseEndpoints {
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final String GLOBAL = "global";
+
+    private final DatabaseLookup lookup;
+    private final DatabaseChanges changes;
+    private final DatabaseViews views;
+    private final Plans plans;
+
+    record CreateDatabase(
+            @Doc("Required, unless 'name' is given.") @Nullable
+            String databaseName,
+
+            @Doc("Another spelling of 'database_name'.") @Nullable
+            String name,
+
+            @Doc("A region's name or alias. Required, unless 'region' names one.") @Nullable
+            String primaryRegion,
+
+            @Doc("'global', or a single region instead of 'primary_region'.") @Nullable
+            String region,
+
+            @Doc("The other regions that get replicas.") @Nullable
+            List<String> readRegions,
+
+            @Nullable String plan,
+
+            @Doc("Turns on the policy allkeys-lru.") @Nullable
+            Boolean eviction,
+
+            @Nullable Long budget,
+
+            @Doc("Makes both default consistency levels linearizable.") @Nullable
+            Boolean consistent,
+
+            @Doc("Has no effect; likewise the next three.") @Nullable
+            Boolean tls,
+
+            @Nullable Boolean multizone,
+            @Nullable Boolean autoUpgrade,
+            @Nullable Boolean prodPackEnabled,
+            @Doc("Differences from the plan.") @Nullable DatabaseLimits limits,
+
+            @Doc("As in Redis; overrides 'eviction'.") @Nullable
+            String evictionPolicy,
+
+            @Nullable DefaultConsistency consistency,
+
+            @Doc("Gives it a Raft group of its own.") @Nullable
+            Boolean dedicated,
+
+            @Nullable List<String> allowedIps,
+            @Nullable Boolean requiresSignature,
+
+            @Doc("For operators: an account, or 'team:' and a team's id.") @Nullable
+            String owner) {}
+
+    /** An absent field stays as it is. */
+    record UpdateDatabase(
+            @Nullable String databaseName,
+            @Nullable String primaryRegion,
+            @Nullable List<String> readRegions,
+
+            @Doc("Replaces all limits by the plan's, before 'limits' is applied.") @Nullable
+            String plan,
+
+            @Nullable Boolean eviction,
+            @Nullable Long budget,
+            @Nullable DatabaseLimits limits,
+            @Nullable String evictionPolicy,
+            @Nullable DefaultConsistency consistency,
+            @Nullable Boolean dedicated,
+            @Nullable List<String> allowedIps,
+            @Nullable Boolean requiresSignature,
+
+            @Doc("For operators: an account, or 'team:' and a team's id.") @Nullable
+            String owner) {}
+
+    public DatabaseEndpoints(DatabaseLookup lookup, DatabaseChanges changes, DatabaseViews views, Plans plans) {
+        this.lookup = lookup;
+        this.changes = changes;
+        this.views = views;
+        this.plans = plans;
+    }
+
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.named(
+                                "listDatabases",
+                                "Lists the caller's databases, oldest first.",
+                                Permission.VIEW_DATABASES)
+                        .at(HttpMethod.GET, "/v2/redis/databases")
+                        .query("search", "Only those whose label, name or id contains this text, in any case.")
+                        .query("owner", "Only those of this owner.")
+                        .query("offset", "How many to skip. The header X-Total-Count has the number of all matches.")
+                        .query("limit", "The most to return; by default all.")
+                        .query("credentials", "'show' includes the tokens; by default they are left out.")
+                        .returnsList(RedisDatabase.class, this::list),
+                Endpoint.named("createDatabase", "Creates a database, ready for use.", Permission.MANAGE_DATABASES)
+                        .at(HttpMethod.POST, "/v2/redis/database")
+                        .header(IDEMPOTENCY_KEY, "A request with the same key and name returns the same database.")
+                        .returns(CreateDatabase.class, RedisDatabase.class, this::create),
+                Endpoint.named("getDatabase", "Shows a database.", Permission.VIEW_DATABASES)
+                        .at(HttpMethod.GET, "/v2/redis/database/{id}")
+                        .query("credentials", "'hide' leaves the tokens out.")
+                        .returns(
+                                RedisDatabase.class,
+                                call -> views.of(
+                                        call, lookup.require(call, call.path("id")), showsSecrets(call, true))),
+                Endpoint.named("updateDatabase", "Changes several settings, all or none.", Permission.MANAGE_DATABASES)
+                        .at(HttpMethod.PATCH, "/v2/redis/database/{id}")
+                        .returns(UpdateDatabase.class, RedisDatabase.class, this::update),
+                Endpoint.named("deleteDatabase", "Deletes a database and its data.", Permission.MANAGE_DATABASES)
+                        .at(HttpMethod.DELETE, "/v2/redis/database/{id}")
+                        .returnsOk(call -> changes.delete(call, call.path("id"))),
+                Endpoint.named(
+                                "resetPassword",
+                                "Replaces both tokens, and disconnects their clients.",
+                                Permission.MANAGE_DATABASES)
+                        .at(HttpMethod.POST, "/v2/redis/reset-password/{id}")
+                        .returns(
+                                RedisDatabase.class,
+                                call -> views.of(call, changes.rotateTokens(call, call.path("id")))));
+    }
+
+    private static boolean showsSecrets(ApiCall call, boolean byDefault) {
+        return switch (call.query("credentials").orElse(byDefault ? "show" : "hide")) {
+            case "show" -> true;
+            case "hide" -> false;
+            default -> throw ApiErrors.invalid("the parameter 'credentials' must be show or hide");
+        };
+    }
+
+    private List<RedisDatabase> list(ApiCall call) {
+        String search = call.query("search").orElse("").toLowerCase(Locale.ROOT);
+        Optional<String> owner = call.query("owner");
+        boolean showsSecrets = showsSecrets(call, false);
+        List<DatabaseRecord> matches = lookup.visibleTo(call).stream()
+                .filter(record -> owner.map(record.getOwner()::equals).orElse(true))
+                .filter(record -> Stream.of(record.getLabel(), record.getName(), record.getUuid())
+                        .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search)))
+                .toList();
+        call.responseHeader("X-Total-Count", Integer.toString(matches.size()));
+        List<DatabaseRecord> page = matches.stream()
+                .skip(call.count("offset", 0))
+                .limit(call.count("limit", matches.size()))
+                .toList();
+        // Ten thousand views would take 20 MB, so each is made when it is sent.
+        return new AbstractList<>() {
+            @Override
+            public RedisDatabase get(int index) {
+                return views.of(call, page.get(index), showsSecrets);
+            }
+
+            @Override
+            public int size() {
+                return page.size();
+            }
+        };
+    }
+
+    private RedisDatabase create(ApiCall call, CreateDatabase body) {
+        String label = given(body.databaseName())
+                .or(() -> given(body.name()))
+                .orElseThrow(() -> ApiErrors.invalid("'database_name' is missing"));
+        Optional<String> primary = given(body.primaryRegion());
+        Optional<String> single = given(body.region()).filter(region -> !region.equals(GLOBAL));
+        if (primary.isPresent() && single.isPresent() && !primary.equals(single)) {
+            throw ApiErrors.invalid("'region' must be 'global' if 'primary_region' names a region");
+        }
+        String home = primary.or(() -> single).orElseThrow(() -> ApiErrors.invalid("'primary_region' is missing"));
+        String owner = changes.resolveOwner(
+                call, given(body.owner()).orElse(call.principal().owner()));
+        String linearizable = Consistency.LINEARIZABLE.text();
+        boolean isConsistent = Objects.requireNonNullElse(body.consistent(), false);
+        ManagedDatabases.Issued issued = changes.create(
+                call,
+                call.header(IDEMPOTENCY_KEY).orElse(""),
+                edit -> edit.label(label)
+                        .owner(owner)
+                        .home(home)
+                        .readRegions(body.readRegions())
+                        .dedicated(body.dedicated())
+                        .plan(given(body.plan()).orElse(plans.defaultName()))
+                        .limits(body.limits())
+                        .eviction(body.eviction())
+                        .evictionPolicy(body.evictionPolicy())
+                        .consistency(isConsistent ? new DefaultConsistency(linearizable, linearizable) : null)
+                        .consistency(body.consistency())
+                        .allowedIps(body.allowedIps())
+                        .requiresSignature(body.requiresSignature())
+                        .budget(body.budget())
+                        .echo(Echoed.SINGLE_REGION, primary.isEmpty() ? true : null)
+                        .echo(Echoed.TLS, body.tls())
+                        .echo(Echoed.MULTIZONE, body.multizone())
+                        .echo(Echoed.AUTO_UPGRADE, body.autoUpgrade())
+                        .echo(Echoed.PROD_PACK, body.prodPackEnabled()));
+        return views.of(call, issued);
+    }
+
+    /** Clients written in Go send an empty string for a field that is not set. */
+    private static Optional<String> given(@Nullable String text) {
+        return Optional.ofNullable(text).filter(set -> !set.isEmpty());
+    }
+
+    private RedisDatabase update(ApiCall call, UpdateDatabase body) {
+        String owner = body.owner() == null ? null : changes.resolveOwner(call, body.owner());
+        DatabaseRecord updated = changes.update(
+                call,
+                call.path("id"),
+                edit -> edit.label(body.databaseName())
+                        .owner(owner)
+                        .home(body.primaryRegion())
+                        .readRegions(body.readRegions())
+                        .dedicated(body.dedicated())
+                        .plan(body.plan())
+                        .limits(body.limits())
+                        .eviction(body.eviction())
+                        .evictionPolicy(body.evictionPolicy())
+                        .consistency(body.consistency())
+                        .allowedIps(body.allowedIps())
+                        .requiresSignature(body.requiresSignature())
+                        .budget(body.budget()));
+        return views.of(call, updated, true);
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.identity.Principal;
+import io.meridian.proto.DatabaseRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Finds the databases that a caller may see. Another owner's database looks like one that does not exist. */
+public final class DatabaseLookup {
+    private final ManagedDatabases databases;
+
+    public DatabaseLookup(ManagedDatabases databases) {
+        this.databases = databases;
+    }
+
+    /** Whether a record only describes a database of the configuration files. Only operators see those. */
+    public static boolean isConfigured(DatabaseRecord record) {
+        return record.getRevision() == 0;
+    }
+
+    /** An active database, by its UUID. It may be a {@linkplain #isConfigured configured} one. */
+    public DatabaseRecord require(ApiCall call, String id) {
+        return databases
+                .records()
+                .find(id)
+                .filter(record -> isVisible(record, call.principal()))
+                .or(() -> configured(call)
+                        .filter(record -> record.getUuid().equals(id))
+                        .findFirst())
+                .orElseThrow(() -> call.missing("database"));
+    }
+
+    /** The same for a database that is to be changed, which a configured one cannot be. */
+    public DatabaseRecord requireManaged(ApiCall call, String id) {
+        DatabaseRecord record = require(call, id);
+        if (isConfigured(record)) {
+            throw ApiErrors.conflict("database " + record.getName() + " is defined in the nodes' configuration files:"
+                    + " change it there, or run 'meridian admin database adopt " + record.getName() + "' first");
+        }
+        return record;
+    }
+
+    /** The configured databases first, then the others from the oldest. */
+    public List<DatabaseRecord> visibleTo(ApiCall call) {
+        Stream<DatabaseRecord> managed = databases
+                .records()
+                .all()
+                .filter(record -> isVisible(record, call.principal()))
+                .sorted(Comparator.comparingLong(DatabaseRecord::getCreatedMillis));
+        return Stream.concat(configured(call), managed).toList();
+    }
+
+    private Stream<DatabaseRecord> configured(ApiCall call) {
+        return call.principal().isOperator() ? databases.listConfigured().stream() : Stream.empty();
+    }
+
+    private static boolean isVisible(DatabaseRecord record, Principal caller) {
+        return record.getState() == DatabaseRecord.State.ACTIVE && caller.sees(record.getOwner());
+    }
+}

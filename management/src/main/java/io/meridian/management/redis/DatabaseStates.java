@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.LimitsRecord;
+import java.util.Optional;
+
+/** What a node knows about databases beyond their records. Nothing here blocks, or wakes a database. */
+public interface DatabaseStates {
+    /** The limits of a database that has none of its own. */
+    LimitsRecord defaultLimits(DatabaseRecord record);
+
+    /** How many nodes have a replica of its main group. */
+    int replicas(DatabaseRecord record);
+
+    /** Whether it is asleep on this node; empty if the node has no replica of it. */
+    Optional<Boolean> isAsleep(DatabaseRecord record);
+}

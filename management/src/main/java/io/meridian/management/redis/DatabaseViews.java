@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.control.catalog.DatabaseTokens;
+import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.placement.Locations;
+import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.identity.Accounts;
+import io.meridian.management.identity.Principal;
+import io.meridian.management.plan.DatabaseLimits;
+import io.meridian.management.region.Addresses;
+import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.User;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.LimitsRecord;
+import io.meridian.proto.PlacementRecord;
+import io.meridian.router.acl.SigningKey;
+import io.meridian.router.acl.SigningKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Describes a database to a caller, with the secrets that the caller may see. */
+public final class DatabaseViews {
+    private static final DatabaseTokens NO_TOKENS = new DatabaseTokens(Map.of());
+
+    private final ManagedDatabases databases;
+    private final Accounts accounts;
+    private final Addresses addresses;
+    private final DatabaseStates states;
+    private final Locations locations;
+    private final Optional<SigningKeys> signingKeys;
+
+    public DatabaseViews(
+            ManagedDatabases databases,
+            Accounts accounts,
+            Addresses addresses,
+            DatabaseStates states,
+            Locations locations,
+            Optional<SigningKeys> signingKeys) {
+        this.databases = databases;
+        this.accounts = accounts;
+        this.addresses = addresses;
+        this.states = states;
+        this.locations = locations;
+        this.signingKeys = signingKeys;
+    }
+
+    /** The secrets of one user; any of them may be hidden or unavailable. */
+    private record Secrets(
+            @Nullable String token,
+            @Nullable String signingKeyId,
+            @Nullable String signingKey) {
+        static final Secrets HIDDEN = new Secrets(null, null, null);
+    }
+
+    RedisDatabase of(ApiCall call, DatabaseRecord record, boolean showsSecrets) {
+        return of(call, record, showsSecrets ? databases.tokensOf(record) : NO_TOKENS, showsSecrets);
+    }
+
+    /** With tokens that were just issued, which a node without a token key can show only now. */
+    RedisDatabase of(ApiCall call, ManagedDatabases.Issued issued) {
+        return of(call, issued.record(), issued.tokens(), true);
+    }
+
+    private Secrets secretsOf(DatabaseRecord record, String user, DatabaseTokens tokens, boolean seesWriters) {
+        Database database = Database.of(record);
+        // An adopted database may have a user that is named like the read-only one, but may write.
+        return database.users().stream()
+                .filter(found -> found.name().equals(user) && (seesWriters || found.isReadOnly()))
+                .findFirst()
+                .map(found -> {
+                    Optional<SigningKey> key = signingKeys.map(keys -> keys.of(database, found));
+                    return new Secrets(
+                            tokens.byUser().get(user),
+                            key.map(SigningKey::id).orElse(null),
+                            key.map(SigningKey::secret).orElse(null));
+                })
+                .orElse(Secrets.HIDDEN);
+    }
+
+    private RedisDatabase of(ApiCall call, DatabaseRecord record, DatabaseTokens tokens, boolean showsSecrets) {
+        Principal caller = call.principal();
+        Secrets standard = showsSecrets && caller.seesStandardTokens()
+                ? secretsOf(record, User.DEFAULT, tokens, true)
+                : Secrets.HIDDEN;
+        Secrets readOnly = showsSecrets && caller.seesReadOnlyTokens()
+                ? secretsOf(record, DatabaseTokens.READ_ONLY_USER, tokens, false)
+                : Secrets.HIDDEN;
+        Locations.Location location = locations.of(record);
+        PlacementRecord placement = Placements.promised(record, location);
+        String home = placement.getHome();
+        String homeWord = Echoed.home(record, home);
+        List<String> readRegions = Echoed.readRegions(record, home, placement.getReadRegionsList()).stream()
+                .map(Echoed.Spelling::word)
+                .toList();
+        boolean isSingleRegion = Echoed.flag(record, Echoed.SINGLE_REGION, false);
+        Addresses.Endpoints at = addresses.of(record.getName(), home, call.request());
+        LimitsRecord limits = states.defaultLimits(record).toBuilder()
+                .mergeFrom(record.getLimits())
+                .build();
+        String linearizable = Consistency.LINEARIZABLE.text();
+        String policy = record.getEvictionPolicy();
+        return new RedisDatabase(
+                record.getUuid(),
+                record.getLabel(),
+                isSingleRegion ? homeWord : "global",
+                isSingleRegion ? "" : homeWord,
+                readRegions,
+                List.of(homeWord),
+                Stream.concat(Stream.of(homeWord), readRegions.stream()).toList(),
+                at.resp().host(),
+                at.resp().port(),
+                "active",
+                location.modifyingState(),
+                List.of("free", "payg").contains(record.getPlan()) ? record.getPlan() : "paid",
+                record.getPlan(),
+                record.getOwner(),
+                accounts.displayName(record.getOwner()),
+                standard.token(),
+                standard.token(),
+                readOnly.token(),
+                TimeUnit.MILLISECONDS.toSeconds(record.getCreatedMillis()),
+                record.getBudget(),
+                states.replicas(record),
+                limits.getConnections(),
+                limits.getRequestBytes(),
+                limits.getMemoryBytes(),
+                limits.getMemoryBytes(),
+                limits.getMemoryBytes(),
+                limits.getCommandsPerSecond(),
+                limits.getCommandsPerDay(),
+                0,
+                0,
+                0,
+                TimeUnit.MILLISECONDS.toNanos(limits.getCreditMillisPerMinute()),
+                TimeUnit.MILLISECONDS.toNanos(limits.getSleepAfterMillis()),
+                Echoed.flag(record, Echoed.TLS, at.isRespTls()),
+                !policy.isEmpty(),
+                Echoed.flag(record, Echoed.AUTO_UPGRADE, false),
+                record.getRespConsistency().equals(linearizable)
+                        && record.getRestConsistency().equals(linearizable),
+                Echoed.flag(record, Echoed.PROD_PACK, false),
+                record.getDailyBackup(),
+                Echoed.flag(record, Echoed.MULTIZONE, false),
+                record.getAllowedIpsList(),
+                "true",
+                "true",
+                "true",
+                record.getName(),
+                DatabaseLookup.isConfigured(record),
+                home,
+                at.redisUrl(),
+                at.restUrl(),
+                record.getPlan(),
+                DatabaseLimits.of(record.getLimits()),
+                policy.isEmpty() ? EvictionPolicy.NOEVICTION.configName() : policy,
+                new DefaultConsistency(record.getRespConsistency(), record.getRestConsistency()),
+                placement.getDedicated(),
+                states.isAsleep(record).orElse(null),
+                record.getRequiresSignature(),
+                standard.signingKeyId(),
+                standard.signingKey(),
+                readOnly.signingKeyId(),
+                readOnly.signingKey());
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.Permission;
+import io.meridian.management.json.Doc;
+import io.meridian.management.plan.DatabaseLimits;
+import io.meridian.metadata.RegionId;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+
+/** Lists the regions and plans that a new database can have. */
+public final class OptionEndpoints {
+    private final DatabaseOptions options;
+    private final RegionId ownRegion;
+
+    record RegionOption(
+            String name,
+            List<String> aliases,
+            @Doc("Whether the node that answers is in it.") boolean local) {}
+
+    record PlanOption(
+            String name,
+            DatabaseLimits limits,
+
+            @Doc("Whether a database gets it if its creator names none.")
+            boolean isDefault) {}
+
+    public OptionEndpoints(DatabaseOptions options, RegionId ownRegion) {
+        this.options = options;
+        this.ownRegion = ownRegion;
+    }
+
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.named("listRegions", "Lists the regions.", Permission.VIEW_ACCOUNT)
+                        .at(HttpMethod.GET, "/v2/redis/regions")
+                        .returnsList(RegionOption.class, _ -> regions()),
+                Endpoint.named("listPlans", "Lists the plans that the caller may choose.", Permission.VIEW_ACCOUNT)
+                        .at(HttpMethod.GET, "/v2/redis/plans")
+                        .returnsList(PlanOption.class, this::plans));
+    }
+
+    private List<RegionOption> regions() {
+        return options.regions().regions().stream()
+                .map(name -> new RegionOption(name, options.regions().aliasesOf(name), name.equals(ownRegion.name())))
+                .toList();
+    }
+
+    private List<PlanOption> plans(ApiCall call) {
+        return options.plansFor(call.principal()).stream()
+                .map(plan -> new PlanOption(
+                        plan.name(),
+                        DatabaseLimits.of(plan.limits()),
+                        plan.name().equals(options.plans().defaultName())))
+                .toList();
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.management.json.Doc;
+import io.meridian.management.plan.DatabaseLimits;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A database in the API: Upstash's fields, then Meridian's own from {@code name} on. */
+public record RedisDatabase(
+        @Doc("A UUID.") String databaseId,
+
+        @Doc("The label that its owner chose; unique per owner.")
+        String databaseName,
+
+        @Doc("'global', or the single region with which it was created.")
+        String region,
+
+        @Doc("As its creator spelled it; empty if 'region' names it.")
+        String primaryRegion,
+
+        List<String> readRegions,
+        List<String> primaryMembers,
+        List<String> allMembers,
+        @Doc("The host for Redis clients.") String endpoint,
+        @Doc("The port for Redis clients.") int port,
+        @Doc("Always 'active'.") String state,
+
+        @Doc("What a pending change of its regions or its group is doing; empty if there is none.")
+        String modifyingState,
+
+        @Doc("free, payg or paid.") String type,
+        @Doc("The plan.") String databaseType,
+
+        @Doc("The owner: an account's name, or 'team:' and a team's id.")
+        String customerId,
+
+        String userEmail,
+        @Doc("The standard token.") @Nullable String password,
+        @Doc("The standard token.") @Nullable String restToken,
+        @Nullable String readOnlyRestToken,
+        @Doc("Unix time in seconds.") long creationTime,
+        @Doc("Per month; 0 for none.") long budget,
+
+        @Doc("How many nodes have a replica of its main group.")
+        int replicas,
+
+        long dbMaxClients,
+        long dbMaxRequestSize,
+        long dbMaxEntrySize,
+        long dbDiskThreshold,
+        long dbMemoryThreshold,
+        @Doc("0 for no limit.") long dbMaxCommandsPerSecond,
+        @Doc("Commands per day; 0 for no limit.") long dbRequestLimit,
+        @Doc("Always 0: bandwidth is not limited.") long dbDailyBandwidthLimit,
+
+        @Doc("Always 0: a database has no idle timeout of its own.")
+        long dbConnIdleTimeout,
+
+        @Doc("Always 0: scripts are limited in steps.") long dbLuaTimeout,
+        @Doc("In nanoseconds; 0 for no limit.") long dbLuaCreditsPerMin,
+
+        @Doc("The idle time before it sleeps, in nanoseconds; 0 for never.")
+        long dbStoreMaxIdle,
+
+        @Doc("As a client has set it. Whether TLS is in use shows in 'redis_url'.")
+        boolean tls,
+
+        boolean eviction,
+        @Doc("Has no effect.") boolean autoUpgrade,
+
+        @Doc("Whether both default consistency levels are linearizable.")
+        boolean consistent,
+
+        @Doc("Has no effect.") boolean prodPackEnabled,
+        boolean dailyBackupEnabled,
+        @Doc("Has no effect.") boolean multizone,
+        List<String> allowedIpRanges,
+        String dbAclEnabled,
+        String dbAclDefaultUserStatus,
+        String prometheusEnabled,
+
+        @Doc("The fixed name that operators and metrics use.")
+        String name,
+
+        @Doc("Whether the nodes' configuration files define it. The API then cannot change it.")
+        boolean configured,
+
+        @Doc("The cluster's own name for the primary region.")
+        String homeRegion,
+
+        @Doc("For Redis clients, without credentials.") String redisUrl,
+        String restUrl,
+        String plan,
+        DatabaseLimits limits,
+        String evictionPolicy,
+        DefaultConsistency consistency,
+        @Doc("Whether it has a Raft group of its own.") boolean dedicated,
+
+        @Doc("Whether it has left the memory of this node; absent if the node has no replica.") @Nullable
+        Boolean asleep,
+
+        @Doc("Whether REST requests must be signed.") boolean requiresSignature,
+        @Nullable String signingKeyId,
+        @Nullable String signingKey,
+        @Nullable String readOnlySigningKeyId,
+        @Nullable String readOnlySigningKey) {
+    @Override
+    public String toString() {
+        return "RedisDatabase[" + databaseId + "]";
+    }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.meridian.server.node.ExitCode;
+import io.meridian.server.node.StartException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code meridian database ...}. */
+@Command(
+        name = "database",
+        description = "Creates, lists, shows, updates or deletes databases.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Exits with 65 if the API finds the request invalid, with 78 if the credentials are wrong or "
+                    + "insufficient, and with 69 for any other refusal or if no node responds."
+        },
+        subcommands = {
+            DatabaseCommand.Create.class, //
+            DatabaseCommand.ListAll.class,
+            DatabaseCommand.Show.class,
+            DatabaseCommand.Update.class,
+            DatabaseCommand.RotateTokens.class,
+            DatabaseCommand.Delete.class,
+        })
+public final class DatabaseCommand implements Runnable {
+    private static final String DATABASE = "/v2/redis/database";
+    private static final String NAME_OR_ID = "The database's name or id.";
+    private static final String PRINTS_ENV =
+            "Prints .env lines to standard output, and the settings to standard error.";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+    DatabaseCommand() {}
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(),
+                "a command is missing: " + String.join(", ", spec.subcommands().keySet()));
+    }
+
+    /** A command whose answer is a database with its tokens. */
+    abstract static class Connecting extends ApiCommand {
+        @Override
+        void print(JsonNode database) {
+            DatabasePrinter.details(database, err());
+            DatabasePrinter.environment(database, out(), err());
+        }
+    }
+
+    private static ObjectNode bodyOf(DatabaseFlags flags, ApiCommand command) {
+        try {
+            return flags.toJson();
+        } catch (IllegalArgumentException invalid) {
+            throw command.usageError(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Creates a database.",
+            mixinStandardHelpOptions = true,
+            footer = {"", PRINTS_ENV})
+    static final class Create extends Connecting {
+        @Parameters(paramLabel = "NAME", description = "Its name, which is unique among the owner's databases.")
+        private String name = "";
+
+        @Mixin
+        private DatabaseFlags flags = new DatabaseFlags();
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            ObjectNode body = bodyOf(flags, this).put("database_name", name);
+            if (!body.has("primary_region")) {
+                api.get("/v2/redis/regions")
+                        .valueStream()
+                        .filter(region -> region.path("local").asBoolean())
+                        .forEach(region -> body.set("primary_region", region.get("name")));
+            }
+            return api.create(DATABASE, body);
+        }
+    }
+
+    @Command(name = "list", description = "Lists the databases, without their tokens.", mixinStandardHelpOptions = true)
+    static final class ListAll extends ApiCommand {
+        @Option(names = "--search", paramLabel = "TEXT", description = "Only those whose name or id contains this.")
+        private String search = "";
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            return api.get("/v2/redis/databases?search=" + ApiClient.encode(search));
+        }
+
+        @Override
+        void print(JsonNode databases) {
+            DatabasePrinter.table(databases, out());
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows a database, and how to connect to it.",
+            mixinStandardHelpOptions = true,
+            footer = {"", PRINTS_ENV})
+    static final class Show extends Connecting {
+        @Parameters(paramLabel = "DATABASE", description = NAME_OR_ID)
+        private String database = "";
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            return api.get(DATABASE + "/" + api.idOf(database));
+        }
+    }
+
+    @Command(
+            name = "update",
+            description = "Changes a database's settings, all or none.",
+            mixinStandardHelpOptions = true)
+    static final class Update extends ApiCommand {
+        @Parameters(paramLabel = "DATABASE", description = NAME_OR_ID)
+        private String database = "";
+
+        @Option(names = "--name", paramLabel = "NAME", description = "Its new name. Addresses and tokens stay.")
+        private @Nullable String name;
+
+        @Mixin
+        private DatabaseFlags flags = new DatabaseFlags();
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            ObjectNode body = bodyOf(flags, this).put("database_name", name).removeNulls();
+            if (body.isEmpty()) {
+                throw usageError("give at least one setting to change");
+            }
+            return api.send("PATCH", DATABASE + "/" + api.idOf(database), body);
+        }
+
+        @Override
+        void print(JsonNode updated) {
+            DatabasePrinter.details(updated, out());
+        }
+    }
+
+    @Command(
+            name = "rotate-tokens",
+            description = "Replaces a database's tokens, and disconnects the clients that use the old ones.",
+            mixinStandardHelpOptions = true,
+            footer = {"", PRINTS_ENV})
+    static final class RotateTokens extends Connecting {
+        @Parameters(paramLabel = "DATABASE", description = NAME_OR_ID)
+        private String database = "";
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            return api.send("POST", "/v2/redis/reset-password/" + api.idOf(database), null);
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a database and its data. This cannot be undone.",
+            mixinStandardHelpOptions = true)
+    static final class Delete extends ApiCommand {
+        @Parameters(paramLabel = "DATABASE", description = NAME_OR_ID)
+        private String database = "";
+
+        @Option(names = "--yes", description = "Does not ask first. Only a terminal is asked.")
+        private boolean isConfirmed;
+
+        @Override
+        JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            String id = api.idOf(database);
+            java.io.Console console = isConfirmed ? null : System.console();
+            if (console != null && console.isTerminal()) {
+                String answer = console.readLine("Delete %s and all its data? [y/N] ", Terminal.printable(database));
+                if (answer == null || !answer.strip().matches("(?i)y(es)?")) {
+                    throw new StartException(ExitCode.UNAVAILABLE, "nothing was deleted");
+                }
+            }
+            return api.send("DELETE", DATABASE + "/" + id, null);
+        }
+
+        @Override
+        void print(JsonNode answer) {
+            out().println("deleted " + Terminal.printable(database));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Prints databases from the management API. */
+final class DatabasePrinter {
+    private DatabasePrinter() {}
+
+    static void table(JsonNode databases, PrintWriter out) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("ID", "NAME", "HOME", "READ REGIONS", "PLAN", "STATE", "OWNER"));
+        for (JsonNode database : databases) {
+            rows.add(List.of(
+                    text(database, "database_id"),
+                    text(database, "database_name"),
+                    text(database, "home_region"),
+                    list(database, "read_regions", "-"),
+                    database.path("configured").asBoolean() ? "(configured)" : text(database, "plan"),
+                    state(database),
+                    text(database, "customer_id")));
+        }
+        int[] widths = new int[rows.getFirst().size()];
+        rows.forEach(row ->
+                Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
+        for (List<String> row : rows) {
+            out.println(IntStream.range(0, widths.length)
+                    .mapToObj(
+                            i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
+                    .collect(Collectors.joining("  "))
+                    .stripTrailing());
+        }
+    }
+
+    static void details(JsonNode database, PrintWriter out) {
+        JsonNode consistency = database.path("consistency");
+        line(out, "database", text(database, "database_name") + " (" + text(database, "name") + ")");
+        line(out, "id", text(database, "database_id"));
+        line(out, "state", state(database));
+        line(
+                out,
+                "home",
+                text(database, "home_region") + (database.path("dedicated").asBoolean() ? ", dedicated" : ""));
+        line(out, "read regions", list(database, "read_regions", "none"));
+        line(out, "plan", database.path("configured").asBoolean() ? "(configured)" : text(database, "plan"));
+        line(
+                out,
+                "limits",
+                database.path("limits")
+                        .propertyStream()
+                        .map(limit -> Terminal.printable(limit.getKey() + "=" + limit.getValue()))
+                        .collect(Collectors.joining(" ")));
+        line(out, "eviction", text(database, "eviction_policy"));
+        line(out, "consistency", text(consistency, "resp") + " over RESP, " + text(consistency, "rest") + " over REST");
+        line(out, "allowed IPs", list(database, "allowed_ip_ranges", "all"));
+    }
+
+    /** Prints only assignments to {@code out}, so that it can be redirected into a file or evaluated. */
+    static void environment(JsonNode database, PrintWriter out, PrintWriter err) {
+        boolean isReadOnly = !database.has("rest_token");
+        String token = database.path(isReadOnly ? "read_only_rest_token" : "rest_token")
+                .asText();
+        if (token.isEmpty()) {
+            err.println("No token can be shown: the nodes have no management.token-key, the token is from the "
+                    + "configuration, or this key may see none.");
+        } else if (isReadOnly) {
+            err.println("This key sees only the read-only token.");
+        }
+        err.flush();
+        String login = (isReadOnly ? "default_ro:" : "default:") + ApiClient.encode(token) + "@";
+        out.println(Terminal.assignment(
+                "UPSTASH_REDIS_REST_URL", database.path("rest_url").asText()));
+        if (!token.isEmpty()) {
+            out.println(Terminal.assignment("UPSTASH_REDIS_REST_TOKEN", token));
+        }
+        out.println(Terminal.assignment(
+                "REDIS_URL",
+                database.path("redis_url").asText().replace("://", token.isEmpty() ? "://" : "://" + login)));
+        String prefix = isReadOnly ? "read_only_" : "";
+        if (database.path("requires_signature").asBoolean() && database.has(prefix + "signing_key")) {
+            out.println(Terminal.assignment(
+                    "SIGNING_KEY_ID", database.path(prefix + "signing_key_id").asText()));
+            out.println(Terminal.assignment(
+                    "SIGNING_KEY", database.path(prefix + "signing_key").asText()));
+        }
+    }
+
+    private static void line(PrintWriter out, String name, String value) {
+        out.printf("%-13s %s%n", name, value);
+    }
+
+    private static String state(JsonNode database) {
+        String modifying = text(database, "modifying_state");
+        if (!modifying.isEmpty()) {
+            return modifying;
+        }
+        return database.path("asleep").asBoolean() ? "asleep" : text(database, "state");
+    }
+
+    private static String text(JsonNode object, String field) {
+        return Terminal.printable(object.path(field).asText());
+    }
+
+    private static String list(JsonNode object, String field, String ifEmpty) {
+        String joined = object.path(field).valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+        return joined.isEmpty() ? ifEmpty : Terminal.printable(joined);
+    }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.cli;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Makes text from a server or another user safe for a terminal or a shell. */
+final class Terminal {
+    /** Control characters, line breaks, unpaired surrogates, and invisible ones such as bidirectional overrides. */
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+    private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@%+-]*");
+
+    private Terminal() {}
+
+    /** Replaces each unprintable character by its JSON escape. */
+    static String printable(String text) {
+        return UNPRINTABLE
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group().chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining())));
+    }
+
+    /** A line of a .env file that a shell can source. It has quotes only if needed, because Docker keeps them. */
+    static String assignment(String name, String value) {
+        return name + "="
+                + (PLAIN_WORD.matcher(value).matches()
+                        ? value
+                        : "'" + printable(value).replace("'", "'\\''") + "'");
+    }
+}

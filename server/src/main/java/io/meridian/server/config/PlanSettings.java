@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.management.plan.Limit;
+import io.meridian.management.plan.Plan;
+import io.meridian.management.plan.Plans;
+import io.meridian.proto.LimitsRecord;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The settings that define plans, or change the built-in ones. */
+public final class PlanSettings {
+    private static final String PLANS = "management.plans";
+
+    private static final Setting<String> DEFAULT = Setting.withDefault(
+            "management.default-plan",
+            SettingType.USER_NAME,
+            "payg",
+            "The [plan](management-api.md#plans-and-limits) of a database whose creator names none.");
+
+    private static final Setting<Boolean> OFFERED = Setting.withDefault(
+            PLANS + ".<plan>.offered",
+            SettingType.BOOLEAN,
+            "true",
+            "Whether accounts may choose the plan; an operator may assign any. A plan with a built-in name "
+                    + "starts from that plan's limits, and any other from those of `payg`.");
+
+    private static final List<Row> LIMITS = List.of(
+            row(
+                    Limit.MEMORY_BYTES,
+                    "maxmemory",
+                    SettingType.bytes("1MiB", "64TiB"),
+                    "The memory limit of each database."),
+            row(
+                    Limit.COMMANDS_PER_SECOND,
+                    "commands-per-second",
+                    SettingType.longCount(1, 100_000_000),
+                    "Its rate limit, per node."),
+            row(
+                    Limit.COMMANDS_PER_DAY,
+                    "commands-per-day",
+                    SettingType.longCount(1, 1_000_000_000_000L),
+                    "Its daily command quota."),
+            row(Limit.CONNECTIONS, "connections", SettingType.longCount(1, 1_000_000), "Its clients, per node."),
+            row(
+                    Limit.REQUEST_BYTES,
+                    "request-bytes",
+                    SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+                    "Its maximum command size, if lower than `limits.request-bytes`."),
+            row(
+                    Limit.REPLY_BYTES,
+                    "reply-bytes",
+                    SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+                    "Its maximum reply size, if lower than `limits.reply-bytes`."),
+            row(
+                    Limit.SCRIPT_STEPS,
+                    "script-steps",
+                    SettingType.longCount(10_000, 100_000_000),
+                    "How many steps one of its scripts may run."),
+            row(
+                    Limit.CREDIT_MILLIS_PER_MINUTE,
+                    "time-per-minute",
+                    millisOrZero("1ms", "60s"),
+                    "How much of a node's time its slow commands may take each minute; `0s` for no limit."),
+            row(
+                    Limit.SLEEP_AFTER_MILLIS,
+                    "sleep-after",
+                    millisOrZero("1s", "365d"),
+                    "The idle time after which it sleeps, and the longest that its owner may choose; `0s` for never."));
+
+    /** In documentation order. */
+    static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(
+                    Stream.of(DEFAULT, OFFERED), LIMITS.stream().map(Row::setting))
+            .toList();
+
+    private record Row(Limit limit, Setting<Long> setting) {
+        String name() {
+            return setting.parts().getLast();
+        }
+    }
+
+    private PlanSettings() {}
+
+    private static Row row(Limit limit, String name, SettingType<Long> type, String doc) {
+        return new Row(limit, Setting.optional(PLANS + ".<plan>." + name, type, doc));
+    }
+
+    private static SettingType<Long> millisOrZero(String min, String max) {
+        SettingType<Duration> duration = SettingType.duration(min, max);
+        return new SettingType<>(
+                "0s or " + duration.expected(),
+                text -> text.equals("0s") ? 0 : duration.parser().apply(text).toMillis(),
+                false);
+    }
+
+    /** Parses a limit like a plan's setting; throws IllegalArgumentException with a message for the user. */
+    public static Map.Entry<Limit, Long> parseLimit(String name, String text) {
+        Row row = LIMITS.stream()
+                .filter(candidate -> candidate.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no limit '" + name + "'; the limits are "
+                        + LIMITS.stream().map(Row::name).collect(Collectors.joining(", "))));
+        SettingType<Long> type = row.setting().type();
+        if (!type.accepts(text)) {
+            throw new IllegalArgumentException("the limit " + name + " must be " + type.expected());
+        }
+        return Map.entry(row.limit(), type.parser().apply(text));
+    }
+
+    static Plans of(Values values) {
+        Map<String, Plan> plans = new LinkedHashMap<>();
+        Plan.builtIn().forEach(plan -> plans.put(plan.name(), plan));
+        for (String name : values.keysUnder(PLANS)) {
+            LimitsRecord.Builder limits = plans.getOrDefault(name, Plan.custom(name)).limits().toBuilder();
+            for (Row row : LIMITS) {
+                values.find(row.setting(), name).ifPresent(value -> row.limit().set(limits, value));
+            }
+            plans.put(name, new Plan(name, limits.build(), values.get(OFFERED, name)));
+        }
+        return new Plans(List.copyOf(plans.values()), values.get(DEFAULT));
+    }
+
+    static void check(Values values, BiConsumer<String, String> report) {
+        Plans plans = of(values);
+        if (plans.find(plans.defaultName()).filter(Plan::isOffered).isEmpty()) {
+            report.accept(DEFAULT.name(), "is '" + plans.defaultName() + "', which is not an offered plan");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.http.HttpListener;
+import io.meridian.http.Peer;
+import io.meridian.management.ManagementApi;
+import io.meridian.management.api.ApiDispatcher;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.FailedLogins;
+import io.meridian.management.region.Addresses;
+import io.meridian.metadata.HostPort;
+import io.meridian.router.audit.Audit;
+import io.meridian.router.listener.ClientTls;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.config.TlsSettings;
+import io.meridian.server.info.Version;
+import io.meridian.server.tls.Certificates;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The port for tenants, {@code listen.console}: it serves the management API, and neither metrics nor cluster
+ * operations. Only a node that has this port loads the API's classes.
+ */
+final class ConsoleListener implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleListener.class);
+
+    private static final int CONNECTIONS_MAX = 1_024;
+
+    /** So that a single client cannot take all connections. Trusted proxies are exempt. */
+    private static final int CONNECTIONS_PER_CLIENT_MAX = 128;
+
+    /** Longer than the minute for which load balancers keep idle connections. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(75);
+
+    private final NodeConfig config;
+    private final Optional<Certificates> certificates;
+    private final ManagementApi api;
+    // Confined to the listener's event loop.
+    private final Map<String, Integer> connectionsByClient = new HashMap<>();
+    private final HttpListener listener;
+
+    /** Starts to listen; the message of the exception names the address. */
+    ConsoleListener(
+            HostPort address, NodeConfig config, Serving serving, Optional<Certificates> certificates, Audit audit)
+            throws IOException {
+        this.config = config;
+        this.certificates = certificates;
+        this.api = new ManagementApi(
+                config.management().api(),
+                config.admin().operators(),
+                new ManagementApi.Backend(
+                        serving.catalog().records(),
+                        serving.catalog().databases(),
+                        new NodeDatabaseStates(config, serving),
+                        serving.placement().locations(),
+                        serving::topology,
+                        config.region(),
+                        new Addresses.Listeners(
+                                serving.respAddress(),
+                                serving.restAddress(),
+                                config.respAddress(config.node()),
+                                certificates.isPresent()),
+                        serving.router().credentials().signingKeys(),
+                        audit));
+        // The endpoints of further subjects.
+        List<Endpoint> endpoints = new ArrayList<>();
+        this.listener =
+                HttpListener.start(address.host(), address.port(), api.routes(endpoints, Version.text()), options());
+    }
+
+    private HttpListener.Options options() {
+        HttpListener.Options proxied = ProxiedHttp.options(
+                new HttpListener.Options("console", CONNECTIONS_MAX, TIMEOUT, ApiDispatcher.ERRORS, this::accept),
+                config.access().console());
+        boolean requiresTls = config.tls()
+                .filter(tls -> tls.clients() == TlsSettings.ForClients.REQUIRED)
+                .isPresent();
+        return new HttpListener.Options(
+                proxied.name(),
+                proxied.connectionsMax(),
+                proxied.timeout(),
+                proxied.errors(),
+                proxied.tls(),
+                proxied.peers().andThen(peer -> {
+                    if (requiresTls && !peer.isTls()) {
+                        throw ApiErrors.forbidden("this port requires TLS: use https://");
+                    }
+                    return peer;
+                }));
+    }
+
+    private void accept(Channel channel) {
+        // Plaintext gets as far as an error response even if TLS is required.
+        var _ = certificates.map(Certificates::forAdmin).orElse(ClientTls.NONE).offer(channel);
+        InetSocketAddress peer = Peer.of(channel).remote();
+        if (peer.isUnresolved() || config.access().console().trusted().contains(peer.getAddress())) {
+            return;
+        }
+        String client = FailedLogins.clientOf(peer);
+        int connections = connectionsByClient.merge(client, 1, Integer::sum);
+        var _ = channel.closeFuture()
+                .addListener(
+                        _ -> connectionsByClient.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1));
+        if (connections > CONNECTIONS_PER_CLIENT_MAX) {
+            var _ = channel.close();
+        }
+    }
+
+    /** The bound address, with the actual port. */
+    HostPort address() {
+        return new HostPort(
+                listener.address().getHostString(), listener.address().getPort());
+    }
+
+    /** Lets the current requests end, for at most {@code timeouts.shutdown}. */
+    @Override
+    public void close() {
+        try {
+            if (!api.drain(config.timeouts().shutdown())) {
+                LOG.warn("stopping with management requests unanswered");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            listener.close();
+        }
+    }
+}

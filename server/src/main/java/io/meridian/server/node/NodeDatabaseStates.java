@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.management.redis.DatabaseStates;
+import io.meridian.metadata.GroupId;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.LimitsRecord;
+import io.meridian.server.config.NodeConfig;
+import java.util.Optional;
+
+/** Tells the management API what this node knows about a database beyond its record. */
+record NodeDatabaseStates(NodeConfig config, Serving serving) implements DatabaseStates {
+    @Override
+    public LimitsRecord defaultLimits(DatabaseRecord record) {
+        return LimitsRecord.newBuilder()
+                .setMemoryBytes(serving.maxMemory())
+                .setConnections(serving.maxClients())
+                .setRequestBytes(config.limits().requestBytes())
+                .build();
+    }
+
+    @Override
+    public int replicas(DatabaseRecord record) {
+        return mainGroup(record)
+                .flatMap(serving.topology()::findGroup)
+                .map(group -> group.nodes().size())
+                .orElse(0);
+    }
+
+    @Override
+    public Optional<Boolean> isAsleep(DatabaseRecord record) {
+        return Optional.empty();
+    }
+
+    private Optional<GroupId> mainGroup(DatabaseRecord record) {
+        return serving.router()
+                .catalog()
+                .find(record.getId())
+                .map(database ->
+                        GroupId.parse(serving.topology().layoutOf(database).main()));
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server;
+
+import io.meridian.server.testing.Program;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+
+/** Runs the program's commands in this process, for tests of other packages. */
+public final class CommandLines {
+    private CommandLines() {}
+
+    /** Returns the exit code with the standard output, or with the standard error if the command fails. */
+    public static Program.Result run(List<String> args) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = Meridian.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(args.toArray(String[]::new));
+        return new Program.Result(status, (status == 0 ? out : err).toString());
+    }
+}
