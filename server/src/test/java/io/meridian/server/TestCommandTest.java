@@ -90,6 +90,17 @@ final class TestCommandTest {
                 .endsWith("shellcheck bin/meridian build/dev\nmeridian: ShellCheck found problems\n");
     }
 
+    @Test
+    void javaScriptFindingFailsTheTests() throws IOException {
+        Files.createDirectories(tree.resolve("server/src/test/js/node_modules/eslint"));
+        executable(folder.resolve("programs/npm"), "#!/bin/sh\necho \"npm $*\"; exit 1\n");
+
+        Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", "fast");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.output()).contains("[ERROR] npm run --silent lint\n");
+    }
+
     /** The format check, Error Prone and the tests are separate Maven runs, two of them in the background. */
     @ParameterizedTest
     @ValueSource(strings = {"-N verify", "-P lint", "-pl !chaos-tests", "-pl chaos-tests"})
