@@ -23,7 +23,7 @@ final class TimeAccount {
     private static final RateLimiter SHARE = new RateLimiter(BURST_NANOS, MINUTE_NANOS);
     private static final RateLimiter CREDITS = new RateLimiter(MINUTE_NANOS, 2 * MINUTE_NANOS);
 
-    /** How much work a busy database may have in flight from one event loop. */
+    /** How much work fills the window. */
     private static final long IN_FLIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final int database;
@@ -34,8 +34,12 @@ final class TimeAccount {
     volatile boolean hasCredits;
     /** False if the database certainly need not wait, which spares most commands the monitor and the clock. */
     volatile boolean mayHaveToWait;
-    /** How many commands may be in flight from one event loop; {@link TimeBudgets#NO_WINDOW} unless it is busy. */
-    volatile int window = TimeBudgets.NO_WINDOW;
+    /** Whether it has used much of a budget's burst. */
+    volatile boolean isBusy;
+    /** The {@linkplain TimeBudgets#weight weight} of one command, judging by its recent ones. */
+    volatile int weight = 1;
+    /** Whether a script or transaction from this node has been answered, so that the weight reflects them. */
+    volatile boolean hasRunScripts;
 
     /** The replica on which it was last charged; null if only another node has charged it. */
     @Nullable
@@ -105,10 +109,8 @@ final class TimeAccount {
             throttledNanos = now;
         }
         mayHaveToWait = waitNanos > 0;
-        boolean isBusy = Math.max(shareNanos(now), creditNanos(now)) > BURST_NANOS / 2;
-        window = isBusy
-                ? Math.clamp(IN_FLIGHT_NANOS / Math.max(1, commandNanos), 1, TimeBudgets.WINDOW_MAX)
-                : TimeBudgets.NO_WINDOW;
+        isBusy = Math.max(shareNanos(now), creditNanos(now)) > BURST_NANOS / 2;
+        weight = Math.clamp(commandNanos / (IN_FLIGHT_NANOS / TimeBudgets.WINDOW), 1, TimeBudgets.WINDOW);
         return waitNanos;
     }
 
@@ -125,7 +127,7 @@ final class TimeAccount {
     boolean isSettled(long now) {
         return shareNanos(now) == 0
                 && creditNanos(now) == 0
-                && now - chargedNanos > IDLE_NANOS
+                && now - chargedNanos > (hasRunScripts ? MINUTE_NANOS : IDLE_NANOS)
                 && !wasThrottledRecently(now);
     }
 }

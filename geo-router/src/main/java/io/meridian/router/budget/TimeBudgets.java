@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * only those of 1 ms or more. The leader charges the writes from all nodes, and reports the debt with its answers.
  */
 public final class TimeBudgets {
-    /** The result of {@link #window} for commands that are not paced. */
-    public static final int NO_WINDOW = Integer.MAX_VALUE;
+    /**
+     * The total {@link #weight} that a database may have in flight from one event loop: two entries of fast commands.
+     */
+    public static final int WINDOW = 2_048;
 
-    /** The most commands that a database with credits may have in flight from one event loop: two full entries. */
-    static final int WINDOW_MAX = 2_048;
+    /** The weight of a script while its database's scripts have not been timed yet. */
+    private static final int UNKNOWN_WEIGHT = WINDOW / 2;
 
     /** A database with credits is refused work that is already queued if it would have to wait longer than this. */
     public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -196,7 +198,7 @@ public final class TimeBudgets {
     /** Whether a database has used much of a budget's burst. */
     public boolean isBusy(int database) {
         TimeAccount account = accounts.get(database);
-        return account != null && account.window != NO_WINDOW;
+        return account != null && account.isBusy;
     }
 
     /** An upper bound on how long the database's next long read must wait; 0 if it need not. */
@@ -223,19 +225,32 @@ public final class TimeBudgets {
     }
 
     /**
-     * How many of a database's paced commands may be in flight from one event loop; {@link #NO_WINDOW} if this command
-     * is
-     * not paced. Otherwise all clients that waited for a debt would be admitted together. Lock-free.
+     * How much of its database's {@link #WINDOW} a command takes while it is in flight; 0 if it is not paced. Otherwise
+     * all
+     * clients that start together, or waited for a debt, would be admitted before the first is charged. Lock-free.
      */
-    public int window(int database, Spec command) {
+    public int weight(int database, Spec command) {
         TimeAccount account = accounts.get(database);
-        if (DatabaseIds.isCreated(database) || (account != null && account.hasCredits)) {
-            return account == null ? WINDOW_MAX : Math.min(WINDOW_MAX, account.window);
+        boolean hasCredits = account == null ? runsOthers(command) && creditMillis(database) > 0 : account.hasCredits;
+        if (hasCredits && runsOthers(command)) {
+            return account != null && account.hasRunScripts ? account.weight : UNKNOWN_WEIGHT;
         }
-        int window = account == null ? NO_WINDOW : account.window;
-        return window != NO_WINDOW && account != null && account.slowCommands.contains(command.id())
-                ? window
-                : NO_WINDOW;
+        if (account != null && account.isBusy && (hasCredits || account.slowCommands.contains(command.id()))) {
+            return account.weight;
+        }
+        return hasCredits || DatabaseIds.isCreated(database) ? 1 : 0;
+    }
+
+    private static boolean runsOthers(Spec command) {
+        return command.has(Flag.RUNS_COMMANDS) || command.has(Flag.ENDS_TRANSACTION);
+    }
+
+    /** Records that a command was answered, after its database was charged for it. */
+    public void answered(int database, Spec command) {
+        TimeAccount account = runsOthers(command) ? accounts.get(database) : null;
+        if (account != null && !account.hasRunScripts) {
+            account.hasRunScripts = true;
+        }
     }
 
     /** Updates the accounts, and drops the settled ones. Call about once a second. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * and one for pending reads, which pile up while the group has no leader. Confined to the event loop.
  *
  * <p>It also keeps the leader's queue fair. Batches mix databases and must stay in order, so the leader cannot reorder
- * them. Instead a database's sessions wait here while it has its {@linkplain TimeBudgets#window window} in flight, and
+ * them. Instead a database's sessions wait here while it has its {@linkplain TimeBudgets#WINDOW window} in flight, and
  * a
  * database that has little in flight is admitted even if another has filled the budget.
  */
@@ -46,12 +46,10 @@ public final class BufferBudget {
         final int database;
         long bytes;
         int commands;
-        int paced;
-        // The sessions that wait for its window, and the window when the last of them began to.
+        int weight;
+        // The sessions that wait for its window.
         @Nullable
         Set<Backpressure> waiting;
-
-        int window;
 
         Share(int database) {
             this.database = database;
@@ -68,16 +66,15 @@ public final class BufferBudget {
     /**
      * Whether another command may be accepted. If not, the session is resumed when there is space.
      *
-     * @param window see {@link TimeBudgets#window}
+     * @param isPaced whether the command has a {@linkplain TimeBudgets#weight weight}
      */
-    public boolean admits(Backpressure session, int database, int window) {
+    public boolean admits(Backpressure session, int database, boolean isPaced) {
         Share share = find(database);
-        if (share != null && window != TimeBudgets.NO_WINDOW && isFull(share, window, WINDOW_BYTES)) {
+        if (share != null && isPaced && isFull(share, TimeBudgets.WINDOW, WINDOW_BYTES)) {
             if (share.waiting == null) {
                 share.waiting = new LinkedHashSet<>();
             }
             share.waiting.add(session);
-            share.window = window;
             return false;
         }
         boolean isSmall = share == null
@@ -91,15 +88,15 @@ public final class BufferBudget {
     }
 
     private static boolean isFull(Share share, int window, long bytesMax) {
-        return share.paced >= window || (share.paced > 0 && share.bytes > bytesMax);
+        return share.weight >= window || (share.weight > 0 && share.bytes > bytesMax);
     }
 
     /**
      * Counts an accepted command and its bytes.
      *
-     * @param isPaced whether it counts towards its database's window
+     * @param weight how much of its database's window it takes
      */
-    public void acquire(int database, long size, boolean isPaced) {
+    public void acquire(int database, long size, int weight) {
         Share share = find(database);
         if (share == null) {
             share = new Share(database);
@@ -108,25 +105,25 @@ public final class BufferBudget {
         }
         share.bytes += size;
         share.commands++;
-        share.paced += isPaced ? 1 : 0;
+        share.weight += weight;
         bytes += size;
         commands++;
     }
 
-    /** Releases the budget of one database's answered commands, of which some were paced. */
-    public void release(int database, int answered, int paced, long size) {
+    /** Releases the budget of one database's answered commands, which had this weight together. */
+    public void release(int database, int answered, int weight, long size) {
         commands -= answered;
         bytes -= size;
         Share share = find(database);
         if (share != null) {
             share.bytes -= size;
             share.commands -= answered;
-            share.paced -= paced;
+            share.weight -= weight;
             if (share.commands == 0) {
                 shares.remove(database);
                 last = null;
             }
-            if (share.waiting != null && !isFull(share, share.window / 2 + 1, WINDOW_BYTES / 2)) {
+            if (share.waiting != null && !isFull(share, TimeBudgets.WINDOW / 2 + 1, WINDOW_BYTES / 2)) {
                 resume(share.waiting);
             }
         }

@@ -57,7 +57,7 @@ final class InflightBatch {
     private static final class Held {
         final int database;
         int commands;
-        int paced;
+        int weight;
         long heapBytes;
 
         Held(int database) {
@@ -72,19 +72,19 @@ final class InflightBatch {
     }
 
     /** Acquires the budget for one more command. */
-    void acquire(BufferBudget budget, int database, long heapBytes, boolean isPaced) {
+    void acquire(BufferBudget budget, int database, long heapBytes, int weight) {
         if (held.isEmpty() || held.getLast().database != database) {
             held.add(new Held(database));
         }
         Held run = held.getLast();
         run.commands++;
-        run.paced += isPaced ? 1 : 0;
+        run.weight += weight;
         run.heapBytes += heapBytes;
-        budget.acquire(database, heapBytes, isPaced);
+        budget.acquire(database, heapBytes, weight);
     }
 
     void release(BufferBudget budget) {
-        held.forEach(run -> budget.release(run.database, run.commands, run.paced, run.heapBytes));
+        held.forEach(run -> budget.release(run.database, run.commands, run.weight, run.heapBytes));
     }
 
     /** Reports the run times of the timed items to their clients. */

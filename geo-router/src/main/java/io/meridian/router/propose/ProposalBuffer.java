@@ -235,7 +235,7 @@ public final class ProposalBuffer {
         batch.commands.add(spec);
         batch.bytes += size;
         int database = batch.batch.items().getLast().database();
-        batch.acquire(budget, database, heapBytes, timeBudgets.window(database, spec) != TimeBudgets.NO_WINDOW);
+        batch.acquire(budget, database, heapBytes, timeBudgets.weight(database, spec));
     }
 
     private void flushAtIterationEnd() {

@@ -239,13 +239,13 @@ public final class Reads {
     private void start(PendingRead.Request request) {
         PendingRead pendingRead = new PendingRead(this, context, groups, request, recorder.trace());
         pending.add(pendingRead);
-        budget(request.route()).acquire(request.databaseId(), request.heapBytes(), false);
+        budget(request.route()).acquire(request.databaseId(), request.heapBytes(), 0);
         pendingRead.start();
     }
 
     /** Whether another read of the group may become pending. If not, the session is resumed when there is space. */
     boolean hasCapacity(GroupRoute route) {
-        return budget(route).admits(backpressure, login.databaseId(), TimeBudgets.NO_WINDOW);
+        return budget(route).admits(backpressure, login.databaseId(), false);
     }
 
     /** The budget that all pending reads of this loop and group share. */

@@ -73,7 +73,7 @@ public final class Writes implements BatchClient {
     /** Whether the proposal buffer has space. If not, the session is resumed when it has. */
     public boolean hasCapacity(Spec command) {
         int database = login.databaseId();
-        return proposalBuffer().budget().admits(backpressure, database, timeBudgets.window(database, command));
+        return proposalBuffer().budget().admits(backpressure, database, timeBudgets.weight(database, command) > 0);
     }
 
     /** Accepts a write; returns false if there is no buffer space for it. */
@@ -263,6 +263,9 @@ public final class Writes implements BatchClient {
 
     @Override
     public void answer(Spec command, Reply reply, ReplySink sink) {
+        if (clientState.isAuthenticated()) {
+            timeBudgets.answered(clientState.databaseId(), command);
+        }
         // Only errors are counted, and most replies are not errors.
         if (reply instanceof Reply.Failure) {
             recorder.answered(command, reply, sink);

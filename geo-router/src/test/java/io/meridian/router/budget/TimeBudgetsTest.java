@@ -105,11 +105,25 @@ final class TimeBudgetsTest {
         budgets.ran(0, eval, 50 * MILLI);
 
         assertThat(budgets.waitNanos(0, eval)).isEqualTo(2_000 * MILLI);
-        assertThat(budgets.window(0, eval)).isOne();
-        assertThat(budgets.window(0, spec("SET", "k", "v"))).isEqualTo(TimeBudgets.NO_WINDOW);
+        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW);
+        assertThat(budgets.weight(0, spec("SET", "k", "v"))).isZero();
         nanos.addAndGet(3_000 * MILLI);
         budgets.tick();
-        assertThat(budgets.window(0, eval)).isEqualTo(TimeBudgets.NO_WINDOW);
+        assertThat(budgets.weight(0, eval)).isZero();
+    }
+
+    @Test
+    void scriptsOfADatabaseWithCreditsAreSentTwoAtATimeUntilTheyProveFast() {
+        giveCredits(10_000);
+        Spec eval = spec("EVAL", "return 1", "0");
+        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW / 2);
+
+        var _ = budgets.accountsOf(replica).charge(0, new TimeAccounts.Use(10_000, 2, 0, 0));
+        budgets.answered(0, spec("SET", "k", "v"));
+        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW / 2);
+        budgets.answered(0, eval);
+
+        assertThat(budgets.weight(0, eval)).isOne();
     }
 
     @Test

@@ -24,45 +24,45 @@ final class BufferSharesTest {
             },
             () -> 0);
 
-    private int flood(int window, long bytesEach) {
+    private int flood(int weight, long bytesEach) {
         int accepted = 0;
-        for (; budget.admits(session, NOISY, window); accepted++) {
-            budget.acquire(NOISY, bytesEach, window != TimeBudgets.NO_WINDOW);
+        for (; budget.admits(session, NOISY, weight > 0); accepted++) {
+            budget.acquire(NOISY, bytesEach, weight);
         }
         return accepted;
     }
 
     @Test
     void neighbourIsAdmittedAlthoughTheBudgetIsFull() {
-        assertThat(flood(TimeBudgets.NO_WINDOW, 10)).isEqualTo(65_536);
+        assertThat(flood(0, 10)).isEqualTo(65_536);
 
-        assertThat(budget.admits(session, NEIGHBOUR, TimeBudgets.NO_WINDOW)).isTrue();
+        assertThat(budget.admits(session, NEIGHBOUR, false)).isTrue();
     }
 
     @Test
     void sessionWaitsForItsWindowUntilHalfIsAnswered() {
-        assertThat(flood(100, 10)).isEqualTo(100);
-        assertThat(budget.admits(session, NEIGHBOUR, 100)).isTrue();
+        assertThat(flood(16, 10)).isEqualTo(128);
+        assertThat(budget.admits(session, NEIGHBOUR, true)).isTrue();
 
-        budget.release(NOISY, 40, 40, 400);
+        budget.release(NOISY, 54, 54 * 16, 540);
         assertThat(resumed).isZero();
-        budget.release(NOISY, 10, 10, 100);
+        budget.release(NOISY, 10, 10 * 16, 100);
 
         assertThat(resumed).isOne();
-        assertThat(flood(100, 10)).isEqualTo(50);
+        assertThat(flood(16, 10)).isEqualTo(64);
     }
 
     @Test
-    void windowOfOneResumesItsSessionWithEachAnswer() {
-        assertThat(flood(1, 10)).isOne();
+    void commandThatFillsTheWindowRunsAlone() {
+        assertThat(flood(TimeBudgets.WINDOW, 10)).isOne();
 
-        budget.release(NOISY, 1, 1, 10);
+        budget.release(NOISY, 1, TimeBudgets.WINDOW, 10);
 
         assertThat(resumed).isOne();
     }
 
     @Test
     void windowAlsoLimitsBytes() {
-        assertThat(flood(100, 600_000)).isEqualTo(2);
+        assertThat(flood(1, 600_000)).isEqualTo(2);
     }
 }
