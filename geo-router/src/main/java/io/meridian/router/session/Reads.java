@@ -13,7 +13,6 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.metadata.Consistency;
-import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
