@@ -73,6 +73,23 @@ final class LostFolderTest {
     }
 
     @Test
+    void moreDatabasesThanOpenFilesKeepAllTheirWrites() throws IOException {
+        List<CommandBatch> batches = new ArrayList<>();
+        for (String line : List.of("SET k first", "SET k second")) {
+            CommandBatch batch = new CommandBatch(1, ++sequence);
+            for (int id = 70_000; id < 70_130; id++) {
+                batch.write(id, 0, AllCommands.TABLE.require(args(line)).spec(), args(line));
+            }
+            batches.add(batch);
+        }
+        write(batches.toArray(CommandBatch[]::new));
+
+        for (int id = 70_000; id < 70_130; id++) {
+            assertThat(folder.resolve("database-" + id + ".resp")).hasContent(resp("SET k first", "SET k second"));
+        }
+    }
+
+    @Test
     void aDamagedOrTruncatedFileIsRefused() throws IOException {
         write(line("SET k v"), line("SET k w"));
         Path file = folder.resolve("writes");
