@@ -394,6 +394,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return state.memoryBytes();
     }
 
+    @Override
+    public long sleepingBytes() {
+        return state.memory().sleepingBytes();
+    }
+
     /** The number of keys evicted by entries applied since the replica was opened. */
     public long evictedKeys() {
         return state.removalCounts().evictedKeys();

@@ -165,7 +165,7 @@ public final class GroupRemovals {
             if (now.isInMove(group.id())) {
                 return Optional.of("keys that are being moved");
             }
-            if (reports.memoryBytes(group) > 0) {
+            if (reports.hasKeys(group)) {
                 return Optional.of("keys");
             }
             return !group.isStarting() && reports.leaderOf(group).isPresent() && census.mayHaveOpenDatabases(group.id())

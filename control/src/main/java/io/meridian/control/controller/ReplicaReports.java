@@ -179,6 +179,11 @@ record ReplicaReports(Topology topology, Map<NodeId, List<ReplicaReport>> report
         return of(group).mapToLong(ReplicaReport::getMemoryBytes).max().orElse(0);
     }
 
+    /** Whether any replica of a group has keys, in memory or asleep. */
+    boolean hasKeys(Group group) {
+        return of(group).anyMatch(report -> report.getMemoryBytes() > 0 || report.getSleepingBytes() > 0);
+    }
+
     /** Also true if the node is not meant to have a replica of the group. */
     boolean hasCaughtUp(NodeId node, Group group) {
         return !group.isOn(node)

@@ -88,6 +88,16 @@ final class FailoverCompletionTest {
     }
 
     @Test
+    void aGroupWhoseDatabasesSleepStillHasKeys() {
+        ReplicaReport asleep =
+                ReplicaReport.newBuilder().setGroup("us/0").setSleepingBytes(1).build();
+        ReplicaReports replicaReports = new ReplicaReports(SEED, Map.of(SURVIVOR, List.of(asleep)));
+
+        assertThat(replicaReports.hasKeys(SEED.group(LOST))).isTrue();
+        assertThat(replicaReports.hasKeys(SEED.group(FAILED_OVER))).isFalse();
+    }
+
+    @Test
     void aNodeWithAStoppedReplicaCannotBecomeAVoter() {
         ReplicaReports replicaReports = new ReplicaReports(
                 SEED,

@@ -27,6 +27,9 @@ public interface LocalReplica {
 
     long memoryBytes();
 
+    /** The heap bytes that its sleeping databases would take. */
+    long sleepingBytes();
+
     Map<Integer, KeyOwnership> ownerships();
 
     /** Blocks until another voter leads or the timeout passes; returns whether one does. */

@@ -144,6 +144,7 @@ public final class Members {
                 .setStalenessMillis(status.stalenessMillis().orElse(Long.MAX_VALUE))
                 .setLeaderSilenceMillis(replica.leaderSilenceMillis())
                 .setMemoryBytes(replica.memoryBytes())
+                .setSleepingBytes(replica.sleepingBytes())
                 .addAllTerms(
                         withTerms && raft.isStarted() ? Epochs.termEnds(raft.lastEntry(), raft::termAt) : List.of())
                 .build();
