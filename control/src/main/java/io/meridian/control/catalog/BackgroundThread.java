@@ -25,6 +25,7 @@ final class BackgroundThread implements AutoCloseable {
                 1, Thread.ofPlatform().daemon().name(name).factory());
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Returns false if the thread is closed, so that the task will never run. */
@@ -63,6 +64,12 @@ final class BackgroundThread implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        drain();
+    }
+
+    /** Like {@link #close} without an interrupt, which would close the channel that a task is writing to. */
+    void drain() {
+        executor.shutdown();
         try {
             if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("thread '{}' did not stop in time", name);

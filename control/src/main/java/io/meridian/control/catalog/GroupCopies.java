@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 
 /** Reads, updates and drops the copies that groups have of databases' records. Thread-safe; its methods block. */
 final class GroupCopies {
+    /** A group whose leader has been silent for this long is not listed: a lost region may have dozens of them. */
+    private static final long SILENT_MILLIS = 10_000;
+
     private final GroupCalls groups;
 
     /**
@@ -150,6 +153,11 @@ final class GroupCopies {
 
     /** Lists the open and dropped databases of a group; throws if it does not answer. */
     Listed list(String group) {
+        if (groups.route(group)
+                .filter(route -> route.view().leaderSilenceMillis() > SILENT_MILLIS)
+                .isPresent()) {
+            throw CatalogException.Kind.UNAVAILABLE.error("the leader of group " + group + " is silent");
+        }
         DatabaseListing listing = new DatabaseListing();
         InternalProposer.Result page = groups.read(group, OpenDatabases.SYSTEM_ID, listing.nextLine());
         History history = History.of(page.entry());

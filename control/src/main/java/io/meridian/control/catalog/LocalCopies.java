@@ -11,6 +11,7 @@ import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.DatabaseRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -99,14 +100,10 @@ final class LocalCopies implements AutoCloseable {
 
     private void scan(Watch watch) {
         watch.isDue = false;
-        Map<Integer, DatabaseCopy> newer = new HashMap<>();
+        List<Map.Entry<Integer, DatabaseCopy>> all = new ArrayList<>();
         BitSet dropped = new BitSet();
         Command.Query query = keys -> {
-            keys.databases().forEach((copy, id) -> {
-                if (isAhead(id, copy)) {
-                    newer.put(id, copy);
-                }
-            });
+            keys.databases().forEach((copy, id) -> all.add(Map.entry(id, copy)));
             dropped.or(keys.databases().dropped());
             return Reply.OK;
         };
@@ -115,7 +112,11 @@ final class LocalCopies implements AutoCloseable {
             return;
         }
         Map<Integer, DatabaseRecord> ahead = new HashMap<>();
-        newer.forEach((id, copy) -> ahead.put(id, RecordRules.recordOf(copy)));
+        for (Map.Entry<Integer, DatabaseCopy> held : all) {
+            if (isAhead(held.getKey(), held.getValue())) {
+                ahead.put(held.getKey(), RecordRules.recordOf(held.getValue()));
+            }
+        }
         Set<Integer> changed = new TreeSet<>(watch.ahead.keySet());
         changed.addAll(ahead.keySet());
         BitSet flipped = new BitSet();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,9 @@ public final class Reconciler implements AutoCloseable {
     /** The doctor reports a database after this many failed attempts. */
     private static final int REPORTED_FAILURES = 4;
 
+    /** Checking more changes than this one by one takes more round trips than comparing the groups. */
+    private static final int SINGLE_CHECKS_MAX = 32;
+
     private static final int FINDINGS_MAX = 10;
 
     private final Store replicas;
@@ -56,11 +60,12 @@ public final class Reconciler implements AutoCloseable {
 
     // By database id; at most one for each database. Empty unless this node leads.
     private final Map<Integer, Suspect> suspects = new ConcurrentHashMap<>();
+    // When each recently changed record is due to be checked, by database id. Empty unless this node leads.
+    private final Map<Integer, Long> changed = new ConcurrentHashMap<>();
     // What was true when each group was last compared. Empty unless this node leads.
     private final Map<String, Comparison> compared = new ConcurrentHashMap<>();
     private volatile boolean isLeading;
     private volatile boolean isMarkerDue;
-    private volatile long nextDueNanos = System.nanoTime();
 
     /**
      * A database whose record and copies may disagree.
@@ -81,25 +86,24 @@ public final class Reconciler implements AutoCloseable {
         this.repairs = databases.repairs();
         records.onChange(ids -> {
             if (isLeading) {
-                ids.forEach(id -> suspect(id, Set.of(), GRACE_NANOS));
+                ids.forEach(id -> changed.put(id, System.nanoTime() + GRACE_NANOS));
             }
         });
     }
 
     private void suspect(int id, Set<String> holders, long delayNanos) {
         long dueNanos = System.nanoTime() + delayNanos;
-        suspects.compute(id, (_, old) -> {
+        suspects.merge(id, new Suspect(holders, dueNanos, 0, ""), (old, _) -> {
             Set<String> all = new TreeSet<>(holders);
-            all.addAll(old == null ? Set.of() : old.holders());
-            return new Suspect(all, dueNanos, old == null ? 0 : old.failures(), old == null ? "" : old.problem());
+            all.addAll(old.holders());
+            // Never postponed, because comparisons may follow each other closely.
+            return new Suspect(
+                    all, old.dueNanos() - dueNanos < 0 ? old.dueNanos() : dueNanos, old.failures(), old.problem());
         });
-        runBy(dueNanos);
     }
 
-    private synchronized void runBy(long dueNanos) {
-        if (dueNanos - nextDueNanos < 0) {
-            nextDueNanos = dueNanos;
-        }
+    private static boolean isDue(long nanos) {
+        return System.nanoTime() - nanos >= 0;
     }
 
     /** Starts pending work, if this node leads. Call about once a second; does not block. */
@@ -109,10 +113,12 @@ public final class Reconciler implements AutoCloseable {
         isLeading = own != null && own.isLeader() && groups.hasLevel(metadata);
         if (own == null || !isLeading) {
             suspects.clear();
+            changed.clear();
             compared.clear();
         } else if (isMarkerDue
                 || !uncompared().isEmpty()
-                || (!suspects.isEmpty() && System.nanoTime() - nextDueNanos >= 0)) {
+                || changed.values().stream().anyMatch(Reconciler::isDue)
+                || suspects.values().stream().anyMatch(suspect -> isDue(suspect.dueNanos()))) {
             tasks.runWhileLeader("catalog", own, this::run);
         }
     }
@@ -133,6 +139,7 @@ public final class Reconciler implements AutoCloseable {
     private void run(LeaderTasks.Tenure tenure) {
         try {
             store.sync();
+            takeDueChanges();
             Map<String, CatalogException> down = new HashMap<>();
             for (String group : uncompared()) {
                 compare(group, down);
@@ -163,9 +170,16 @@ public final class Reconciler implements AutoCloseable {
         }
         Map<Integer, Integer> hashes = listed.databases().recordHashes();
         BitSet dropped = listed.databases().dropped();
-        IntConsumer held = id -> suspect(id, Set.of(group), 0);
+        // A deletion that is under way gets its time, so that its hooks do not run twice at once.
+        IntConsumer held =
+                id -> suspect(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
+        List<GroupView> views = groups.views();
         hashes.forEach((id, hash) -> {
-            if (records.known(id).filter(known -> known.hash() == hash).isEmpty()) {
+            if (records.known(id)
+                    .filter(known -> known.hash() == hash
+                            && groups.exists(
+                                    groups.layoutOf(known.database(), views).main()))
+                    .isEmpty()) {
                 held.accept(id);
             }
         });
@@ -176,14 +190,13 @@ public final class Reconciler implements AutoCloseable {
                 .ifPresent(route -> route.view().ownerships().keySet().stream()
                         .filter(records::isGone)
                         .forEach(held::accept));
-        suspectMissing(group, hashes.keySet());
+        suspectMissing(group, hashes.keySet(), views);
         compared.put(group, new Comparison(version, history, listed.history()));
         isMarkerDue = true;
     }
 
     /** Finds the databases that a group should have opened, or that no group has. */
-    private void suspectMissing(String group, Set<Integer> open) {
-        List<GroupView> views = groups.views();
+    private void suspectMissing(String group, Set<Integer> open, List<GroupView> views) {
         boolean reportsHomeless = group.equals(groups.metadataGroup());
         for (DatabaseRecords.Known known : records.known()) {
             int id = known.record().getId();
@@ -199,26 +212,39 @@ public final class Reconciler implements AutoCloseable {
         }
     }
 
-    private void settleDue(LeaderTasks.Tenure tenure, Map<String, CatalogException> down) {
-        long startNanos = System.nanoTime();
-        synchronized (this) {
-            nextDueNanos = startNanos + GRACE_NANOS;
+    /** Turns the changes whose authors have had their time into suspects, or into one comparison if they are many. */
+    private void takeDueChanges() {
+        List<Map.Entry<Integer, Long>> due = changed.entrySet().stream()
+                .filter(change -> isDue(change.getValue()))
+                .map(change -> Map.entry(change.getKey(), change.getValue()))
+                .toList();
+        boolean areMany = due.size() > SINGLE_CHECKS_MAX;
+        if (areMany) {
+            compared.clear();
         }
-        for (Map.Entry<Integer, Suspect> entry : List.copyOf(suspects.entrySet())) {
-            Suspect suspect = entry.getValue();
-            if (suspect.dueNanos() - startNanos > 0 || !tenure.isHeld()) {
-                runBy(suspect.dueNanos());
-            } else {
-                settle(entry.getKey(), suspect, down);
+        for (Map.Entry<Integer, Long> change : due) {
+            int id = change.getKey();
+            boolean isUnfinished = records.find(id)
+                    .filter(record -> record.getState() != State.ACTIVE)
+                    .isPresent();
+            if (changed.remove(id, change.getValue()) && (isUnfinished || !areMany)) {
+                suspect(id, Set.of(), 0);
             }
         }
+    }
+
+    private void settleDue(LeaderTasks.Tenure tenure, Map<String, CatalogException> down) {
+        new TreeMap<>(suspects).forEach((id, suspect) -> {
+            if (isDue(suspect.dueNanos()) && tenure.isHeld()) {
+                settle(id, suspect, down);
+            }
+        });
     }
 
     private void settle(int id, Suspect suspect, Map<String, CatalogException> down) {
         try {
             repairs.settle(id, suspect.holders(), down);
-            // A change in the meantime has replaced the entry, and is checked on its own.
-            suspects.remove(id, suspect);
+            suspects.remove(id);
         } catch (RuntimeException failed) {
             String problem = failed instanceof CatalogException known ? known.getMessage() : failed.toString();
             if (!(failed instanceof CatalogException) && !problem.equals(suspect.problem())) {
@@ -226,7 +252,6 @@ public final class Reconciler implements AutoCloseable {
             }
             long dueNanos = System.nanoTime() + BACKOFF.delayNanos(suspect.failures(), 0);
             suspects.replace(id, suspect, new Suspect(suspect.holders(), dueNanos, suspect.failures() + 1, problem));
-            runBy(dueNanos);
         }
     }
 

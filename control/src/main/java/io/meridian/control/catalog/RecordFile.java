@@ -50,6 +50,9 @@ final class RecordFile implements AutoCloseable {
     // Null unless the file is complete up to the last update.
     private @Nullable FileChannel channel;
     private long completeBytes;
+    // The state in the first frame, which may be ahead of the next updates.
+    private History completeHistory = History.NONE;
+    private long completeRevision;
     private boolean isUnsynced;
     private boolean hasFailed;
 
@@ -97,16 +100,19 @@ final class RecordFile implements AutoCloseable {
         return new RecordCopy.Update(history, revision, false, entries);
     }
 
-    /** Writes an update that the copy has just applied. A failure is logged, and {@link #sync} tries again. */
+    /** Writes an update that the copy has applied. A failure is logged, and {@link #sync} tries again. */
     void write(RecordCopy.Update update, RecordCopy copy) {
         try {
             FileChannel open = channel;
-            if (open == null || update.isComplete() || open.size() > 2 * completeBytes + SLACK_BYTES) {
+            if (open == null
+                    || update.isComplete()
+                    || !update.history().equals(completeHistory)
+                    || open.size() > 2 * completeBytes + SLACK_BYTES) {
                 // After a failure, rewrite once a second rather than for each change.
                 if (!hasFailed) {
                     rewrite(copy);
                 }
-            } else {
+            } else if (update.revision() > completeRevision) {
                 append(open, update, new ByteWriter(1_024));
                 isUnsynced = true;
             }
@@ -145,7 +151,10 @@ final class RecordFile implements AutoCloseable {
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteWriter out = new ByteWriter(1 << 16);
             out.i32(MAGIC);
-            append(next, copy.complete(), out);
+            RecordCopy.Update all = copy.complete();
+            append(next, all, out);
+            completeHistory = all.history();
+            completeRevision = all.revision();
             next.force(false);
             completeBytes = next.size();
         } catch (IOException failed) {

@@ -50,7 +50,7 @@ final class RecordFollower implements AutoCloseable {
     private final RecordCopy copy;
     private final BackgroundThread thread = new BackgroundThread("records");
     private final Runnable followSoon = thread.coalesced(this::follow, Duration.ZERO);
-    private final Runnable syncFileSoon = thread.coalesced(this::syncFile, Duration.ofSeconds(1));
+    private final RecordSaver saver;
 
     // These are guarded by the monitor.
     private @Nullable GroupView watched;
@@ -59,8 +59,7 @@ final class RecordFollower implements AutoCloseable {
     private long lastSyncNanos = System.nanoTime() - REFRESH_NANOS;
     private boolean isClosed;
 
-    // These three are used only by the thread.
-    private final RecordFile file;
+    // These two are used only by the thread.
     private long pageBytes = PAGE_BYTES;
     private int failures;
 
@@ -71,8 +70,7 @@ final class RecordFollower implements AutoCloseable {
     RecordFollower(GroupCalls groups, RecordCopy copy, Path directory) {
         this.groups = groups;
         this.copy = copy;
-        this.file = new RecordFile(directory);
-        file.read().ifPresent(copy::apply);
+        this.saver = new RecordSaver(copy, directory);
     }
 
     /** Follows the route to the metadata group, and retries a failed fetch. Does not block. */
@@ -197,7 +195,7 @@ final class RecordFollower implements AutoCloseable {
             fetch(false);
         }
         if (view != null && isCutOff(view)) {
-            // The replica may have had all there is, as when the group has no leader.
+            // Second, because it fails while the group has no leader, and the replica may have something new even then.
             fetch(true);
         }
     }
@@ -221,10 +219,7 @@ final class RecordFollower implements AutoCloseable {
         }
         if (update.isComplete() || !update.entries().isEmpty()) {
             copy.apply(update);
-            file.write(update, copy);
-            if (file.needsSync()) {
-                syncFileSoon.run();
-            }
+            saver.add(update);
         }
         hasFetched = true;
     }
@@ -270,13 +265,6 @@ final class RecordFollower implements AutoCloseable {
         }
     }
 
-    private void syncFile() {
-        file.sync(copy);
-        if (file.needsSync()) {
-            syncFileSoon.run();
-        }
-    }
-
     @Override
     public void close() {
         synchronized (this) {
@@ -285,7 +273,6 @@ final class RecordFollower implements AutoCloseable {
         }
         thread.close();
         failNextSync();
-        file.sync(copy);
-        file.close();
+        saver.close();
     }
 }

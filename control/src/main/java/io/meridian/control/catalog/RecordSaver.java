@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes the updates of a node's copy to its {@link RecordFile} in the background, so that a slow or hung disk delays
+ * no revocation. Thread-safe.
+ */
+final class RecordSaver implements AutoCloseable {
+    /** More waiting updates than this are replaced by one rewrite of the file. */
+    private static final int PENDING_MAX = 256;
+
+    private final RecordCopy copy;
+    // Guarded by itself.
+    private final RecordFile file;
+    private final BackgroundThread thread = new BackgroundThread("record-file");
+    private final Runnable writeSoon = thread.coalesced(this::write, Duration.ZERO);
+    private final Runnable syncSoon = thread.coalesced(this::sync, Duration.ofSeconds(1));
+
+    // Guarded by the monitor.
+    private final List<RecordCopy.Update> pending = new ArrayList<>();
+
+    /** Loads the copy from the data directory. */
+    RecordSaver(RecordCopy copy, Path directory) {
+        this.copy = copy;
+        this.file = new RecordFile(directory);
+        file.read().ifPresent(copy::apply);
+    }
+
+    /** Saves an update that the copy has just applied. Does not block. */
+    synchronized void add(RecordCopy.Update update) {
+        if (update.isComplete() || pending.size() >= PENDING_MAX) {
+            pending.clear();
+            // The file takes the entries of a complete update from the copy.
+            pending.add(new RecordCopy.Update(update.history(), update.revision(), true, List.of()));
+        } else {
+            pending.add(update);
+        }
+        writeSoon.run();
+    }
+
+    private synchronized List<RecordCopy.Update> takePending() {
+        List<RecordCopy.Update> taken = List.copyOf(pending);
+        pending.clear();
+        return taken;
+    }
+
+    private void write() {
+        synchronized (file) {
+            takePending().forEach(update -> file.write(update, copy));
+        }
+        syncSoon.run();
+    }
+
+    private void sync() {
+        synchronized (file) {
+            file.sync(copy);
+            if (file.needsSync()) {
+                syncSoon.run();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.drain();
+        write();
+        sync();
+        synchronized (file) {
+            file.close();
+        }
+    }
+}
