@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.engine.family.catalog.DatabaseStatus;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Managed databases while nodes are down, outdated or without replicas. Region ap has the metadata group. */
+@Tag("long")
+final class CatalogOutageIT {
+    private static final ClusterPlan PLAN =
+            new ClusterPlan(List.of("ap", "eu"), 1, 0, "").with("timeouts: {request: 2s}");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aNodeServesItsDatabasesWithoutTheMetadataGroupAndTrustsItsNewestCopy() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant plain = tenants.create("eu-1", "plain", "eu");
+            Tenant leaked = tenants.create("eu-1", "leaked", "eu");
+            Tenant deleted = tenants.create("eu-1", "deleted", "eu");
+            Path file = folder.resolve("eu-1").resolve(RecordFile.NAME);
+            cluster.stop("eu-1");
+            byte[] stale = Files.readAllBytes(file);
+            cluster.ensureRunning("eu-1");
+            Tenant late = tenants.create("eu-1", "late", "eu");
+            Tenant rotated = Tenant.of(tenants.on("eu-1").rotateTokens(leaked.uuid()));
+            tenants.on("eu-1").delete(deleted.uuid());
+            cluster.kill("ap-1");
+            cluster.stop("eu-1");
+            // The node has lost its replica of the metadata group, and the end of its copy of the records.
+            Files.write(file, stale);
+            Files.move(folder.resolve("eu-1/store/groups/g-ap_002f0"), folder.resolve("lost"));
+
+            cluster.start("eu-1");
+
+            assertThat(tenants.knowsToken("eu-1", plain.token())).isTrue();
+            tenants.awaitServed("eu-1", late);
+            tenants.awaitServed("eu-1", rotated);
+            Await.until("the deletion is known", () -> !tenants.knowsToken("eu-1", deleted.token()));
+            assertThat(tenants.knowsToken("eu-1", leaked.token())).isFalse();
+            try (Client client = tenants.client("eu-1", plain)) {
+                assertThat(client.run("SET k v")).isEqualTo("OK");
+            }
+            assertThat(tenants.on("eu-1").find(plain.uuid())).isPresent();
+            assertFails(Kind.UNAVAILABLE, "ap/0", () -> tenants.on("eu-1").delete(plain.uuid()));
+        }
+    }
+
+    @Test
+    void theLeaderFinishesOrUndoesWhatWasInterrupted() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            ManagedDatabases databases = tenants.on("ap-1");
+            Tenant deleted = tenants.create("ap-1", "deleted", "eu");
+            CatalogRecoveryIT.write(tenants, "ap-1", deleted);
+            AtomicInteger hookRuns = new AtomicInteger();
+            databases.beforeDrop(record -> {
+                if (hookRuns.incrementAndGet() == 1) {
+                    throw new IOException("the backup target is down");
+                }
+            });
+            assertFails(Kind.UNKNOWN, "the backup target is down", () -> databases.delete(deleted.uuid()));
+            assertThat(tenants.knowsToken("ap-1", deleted.token())).isFalse();
+            assertThat(cluster.replica("eu-1", "eu").moveSource().size(deleted.id()))
+                    .isOne();
+            // These are the states that a node leaves behind if it dies before or after it has opened a database.
+            DatabaseRecord unopened = writeCreating(cluster, deleted.record(), "unopened", 1_000);
+            DatabaseRecord opened = writeCreating(cluster, deleted.record(), "opened", 1_001).toBuilder()
+                    .setState(DatabaseRecord.State.ACTIVE)
+                    .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
+                    .build();
+            new GroupCopies(cluster.node("ap-1").catalog().groups()).open(opened, List.of("eu/0"), new HashMap<>());
+            cluster.kill("eu-1");
+            DatabaseRecord.Builder refused = Tenants.draft("refused", "eu");
+            refused.getPlacementBuilder().addReadRegions("ap");
+            assertFails(Kind.UNAVAILABLE, "eu", () -> databases.create(refused.build(), ""));
+
+            cluster.ensureRunning("eu-1");
+
+            Await.until(
+                    "only the opened database is left",
+                    () -> databases.records().all().toList().equals(List.of(opened)));
+            assertThat(databases.records().isGone(unopened.getId())).isTrue();
+            assertThat(cluster.replica("eu-1", "eu").moveSource().size(deleted.id()))
+                    .isZero();
+            assertThat(hookRuns).hasValueGreaterThan(1);
+            assertThat(tenants.create("ap-1", refused).record().getLabel()).isEqualTo("refused");
+        }
+    }
+
+    private static DatabaseRecord writeCreating(LocalCluster cluster, DatabaseRecord like, String label, int idOffset) {
+        DatabaseRecord record = like.toBuilder()
+                .setId(like.getId() + idOffset)
+                .setUuid(label)
+                .setName(label)
+                .setLabel(label)
+                .clearUsers()
+                .setState(DatabaseRecord.State.CREATING)
+                .setRevision(1)
+                .build();
+        cluster.node("ap-1").catalog().records().change(batch -> DatabaseRecords.write(batch, record));
+        return record;
+    }
+
+    @Test
+    void aNodeWithoutAReplicaFollowsTheRecordsAndCatchesUpAfterManyDeletions() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 2, 0, ""), folder);
+                Operator operator = new Operator(cluster)) {
+            operator.runUntilDone("ap-1", "limit-replicas?region=eu&count=1&run=1");
+            List<String> remote = cluster.plan().nodesOf("eu");
+            Await.until(
+                    "a node has no replica",
+                    () -> remote.stream()
+                            .anyMatch(node -> !cluster.node(node).router().hasReplica("ap/0")));
+            String bare = remote.stream()
+                    .filter(node -> !cluster.node(node).router().hasReplica("ap/0"))
+                    .findFirst()
+                    .orElseThrow();
+            Tenants tenants = new Tenants(cluster);
+            // Tenants.create waits for all nodes, and never makes them fetch.
+            Tenant first = tenants.create("ap-1", "first");
+            Tenant second = tenants.create("ap-1", "second");
+            CatalogRecoveryIT.write(tenants, bare, tenants.create(bare, "third"));
+
+            cluster.stop(bare);
+            tenants.on("ap-1").delete(first.uuid());
+            RecordStore records = cluster.node("ap-1").catalog().records();
+            for (int round = 0; round < 5; round++) {
+                List<String> keys =
+                        IntStream.range(0, 1_000).mapToObj(i -> "test/" + i).toList();
+                records.change(batch -> keys.forEach(key -> batch.put(key, ByteString.copyFromUtf8(key))));
+                records.change(batch -> keys.forEach(batch::delete));
+            }
+            cluster.ensureRunning(bare);
+
+            RecordStore followed = cluster.node(bare).catalog().records();
+            Await.until("the node has all records", () -> followed.list("").equals(records.list("")));
+            Await.until("the deletion is known", () -> !tenants.knowsToken(bare, first.token()));
+            assertThat(tenants.knowsToken(bare, second.token())).isTrue();
+        }
+    }
+
+    @Test
+    void aMovedDatabaseTakesItsRecordAlongAndADeletionThatRacesAMoveEndsCleanly() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            GroupCopies copies = new GroupCopies(cluster.node("ap-1").catalog().groups());
+            Tenant tenant = tenants.create("ap-1", "nomad");
+            CatalogRecoveryIT.write(tenants, "ap-1", tenant);
+            Supplier<GroupCopies.Survey> survey =
+                    () -> copies.inspect(tenant.id(), List.of("ap/0", "eu/0"), new HashMap<>());
+
+            operator.runUntilDone("ap-1", "move-database?name=" + tenant.name() + "&to=eu&run=1");
+
+            Tenant rotated = Tenant.of(tenants.on("ap-1").rotateTokens(tenant.uuid()));
+            CatalogRecoveryIT.write(tenants, "eu-1", rotated);
+            Await.until(
+                    "only the target has a copy",
+                    () -> survey.get().copies().keySet().equals(Set.of("eu/0")));
+            assertThat(survey.get().copies().get("eu/0"))
+                    .extracting(DatabaseRecord::getUsersList)
+                    .isEqualTo(rotated.record().getUsersList());
+
+            cluster.roundTripMillis(300);
+            assertThat(operator.post("ap-1", "move-database?name=" + tenant.name() + "&to=ap&run=2")
+                            .statusCode())
+                    .isEqualTo(202);
+            Await.until(
+                    "the move has begun",
+                    () -> cluster.node("ap-1")
+                            .catalog()
+                            .groups()
+                            .topology()
+                            .move()
+                            .isPresent());
+            assertFails(Kind.CONFLICT, "is moving", () -> tenants.on("ap-1").delete(tenant.uuid()));
+            // This is what a node does that has not heard of the move yet.
+            cluster.node("ap-1")
+                    .catalog()
+                    .records()
+                    .change(batch -> DatabaseRecords.writeDeleting(
+                            batch, DatabaseRecords.read(batch, tenant.id()).orElseThrow()));
+            tenants.on("ap-1").delete(tenant.uuid());
+            cluster.roundTripMillis(0);
+
+            Await.until(
+                    "the move has ended",
+                    () -> cluster.node("ap-1").topology().move().isEmpty());
+            assertThat(survey.get().statuses().values()).hasSize(2).containsOnly(new DatabaseStatus(true, null, null));
+            assertThat(cluster.replica("ap-1", "ap").moveSource().size(tenant.id()))
+                    .isZero();
+            assertThat(cluster.replica("eu-1", "eu").moveSource().size(tenant.id()))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aClusterBelowTheLevelSaysWhatToUpgradeAndTheLimitIsKept() throws Exception {
+        try (LocalCluster cluster =
+                LocalCluster.start(PLAN.with("management: {max-databases: 1}"), folder, List.of())) {
+            cluster.editConfiguration("eu-1", yaml -> yaml + "raft: {level-max: 2}\n");
+            cluster.start("ap-1");
+            cluster.ensureRunning("eu-1");
+            Tenants tenants = new Tenants(cluster);
+            DatabaseRecord draft = Tenants.draft("second", "ap").build();
+
+            assertFails(
+                    Kind.NEEDS_UPGRADE,
+                    "eu-1 (its settings hold",
+                    () -> tenants.on("ap-1").create(draft, ""));
+            assertThat(tenants.on("ap-1").list(Tenants.OWNER)).isEmpty();
+            assertThat(folder.resolve("ap-1").resolve(RecordFile.NAME)).doesNotExist();
+
+            cluster.stop("eu-1");
+            cluster.editConfiguration("eu-1", UnaryOperator.identity());
+            cluster.ensureRunning("eu-1");
+            tenants.create("ap-1", "first");
+            assertFails(
+                    Kind.CONFLICT,
+                    "management.max-databases",
+                    () -> tenants.on("eu-1").create(draft, ""));
+        }
+    }
+}

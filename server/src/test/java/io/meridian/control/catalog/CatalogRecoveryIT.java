@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.meridian.engine.Args;
+import io.meridian.engine.Errors;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.server.cli.AdminCommand;
+import io.meridian.server.node.Serving;
+import io.meridian.server.node.StartException;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.store.Replica;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/**
+ * Makes the metadata group and a database's group lose different ends of their logs. Region ap has the metadata group,
+ * and eu the databases.
+ */
+@Tag("long")
+final class CatalogRecoveryIT {
+    private static final String TEAM = "team/blue";
+
+    @TempDir
+    private Path folder;
+
+    /** Databases that exist before the entries that will be lost. */
+    private record Before(Tenant leaked, Tenant deleted) {}
+
+    /** Databases as those entries leave them. */
+    private record After(Tenant created, Tenant rotated) {}
+
+    /** Sets the key "name" to the database's name. */
+    static void write(Tenants tenants, String node, Tenant tenant) {
+        assertThat(awaitReply(tenants, node, tenant, "SET name " + tenant.name()))
+                .isEqualTo("OK");
+    }
+
+    /** Repeats a command while the node is still loading or reconciling. */
+    private static String awaitReply(Tenants tenants, String node, Tenant tenant, String line) {
+        AtomicReference<String> reply = new AtomicReference<>("");
+        Await.until(() -> line + " in " + tenant.name() + ": " + reply.get(), () -> {
+            try (Client client = tenants.client(node, tenant)) {
+                client.run("MERIDIAN CONSISTENCY linearizable");
+                reply.set(client.run(line));
+            } catch (RuntimeException | AssertionError refused) {
+                reply.set("-" + refused);
+            }
+            return !reply.get().startsWith("-");
+        });
+        return reply.get();
+    }
+
+    private static Tenant createInEu(Tenants tenants, String label, List<String> readRegions) {
+        DatabaseRecord.Builder draft = Tenants.draft(label, "eu");
+        draft.getPlacementBuilder().addAllReadRegions(readRegions);
+        Tenant tenant = tenants.create("ap-1", draft);
+        write(tenants, "eu-1", tenant);
+        return tenant;
+    }
+
+    private static Before prepare(Tenants tenants, List<String> readRegions) {
+        Before before =
+                new Before(createInEu(tenants, "leaked", readRegions), createInEu(tenants, "deleted", readRegions));
+        tenants.cluster()
+                .node("ap-1")
+                .catalog()
+                .records()
+                .change(batch -> batch.put(TEAM, ByteString.copyFromUtf8("members")));
+        return before;
+    }
+
+    private static After change(Tenants tenants, Before before, List<String> readRegions) {
+        ManagedDatabases databases = tenants.on("ap-1");
+        Tenant created = createInEu(tenants, "created", readRegions);
+        databases.update(
+                before.leaked().uuid(),
+                record -> record.toBuilder().setLabel("renamed").build());
+        Tenant rotated = Tenant.of(databases.rotateTokens(before.leaked().uuid()));
+        databases.delete(before.deleted().uuid());
+        return new After(created, rotated);
+    }
+
+    /** @param hasLostData whether the databases' group has lost its end, rather than the metadata group */
+    private static void assertReconciled(
+            Tenants tenants, String node, Before before, After after, boolean hasLostData) {
+        DatabaseRecords records = tenants.on(node).records();
+        int deleted = before.deleted().id();
+        Await.until(
+                () -> "the records are reconciled: " + records.all().toList(),
+                () -> records.isGone(deleted)
+                        && records.find(after.created().uuid()).isPresent()
+                        && records.find(after.rotated().uuid())
+                                .equals(Optional.of(after.rotated().record())));
+        assertThat(awaitReply(tenants, node, after.created(), "GET name"))
+                .isEqualTo(hasLostData ? "(nil)" : after.created().name());
+        assertThat(awaitReply(tenants, node, after.rotated(), "GET name"))
+                .isEqualTo(after.rotated().name());
+        write(tenants, node, after.created());
+        assertThat(tenants.knowsToken(node, before.leaked().token())).isFalse();
+        assertThat(tenants.knowsToken(node, before.deleted().token())).isFalse();
+        Serving serving = tenants.cluster().node(node);
+        String group = before.deleted().record().getFirstGroup();
+        Await.until(
+                "the deleted database's data is gone",
+                () -> serving.catalog()
+                        .groups()
+                        .read(group, deleted, Args.of("GET", "name"))
+                        .reply()
+                        .equals(Errors.DATABASE_DELETED));
+        assertThat(serving.catalog().records().get(TEAM)).isPresent();
+    }
+
+    private static void awaitLearners(LocalCluster cluster, String node) {
+        for (Replica learner : cluster.node(node).store().replicas()) {
+            Await.until(
+                    node + " has all of " + learner.group(),
+                    () -> learner.leader()
+                            .flatMap(leader -> cluster.node(leader).store().replica(learner.group()))
+                            .filter(leader -> leader.appliedIndex() == learner.appliedIndex())
+                            .isPresent());
+        }
+    }
+
+    @Test
+    void recordsAreRebuiltAfterAFailoverOfTheMetadataGroup() throws Exception {
+        List<String> everywhere = List.of("ap", "us");
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.threeRegions(1), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Before before = prepare(tenants, everywhere);
+            awaitLearners(cluster, "us-1");
+            cluster.stop("us-1");
+            After after = change(tenants, before, everywhere);
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
+
+            // While the only copies are unreachable, another database takes the label, but must not take the id.
+            assertThat(tenants.on("us-1").find(after.created().uuid())).isEmpty();
+            Tenant rival = tenants.create("us-1", "created", "us");
+            assertThat(rival.id()).isGreaterThan(after.created().id());
+            write(tenants, "us-1", rival);
+            cluster.start("eu-1");
+            assertReconciled(tenants, "us-1", before, after, false);
+            Await.until(
+                    "eu-1 follows the new epoch",
+                    () -> cluster.isServing("eu-1") && tenants.knowsToken("eu-1", rival.token()));
+            assertReconciled(tenants, "eu-1", before, after, false);
+            assertThat(tenants.on("eu-1").list(Tenants.OWNER))
+                    .extracting(DatabaseRecord::getLabel)
+                    .containsExactly("renamed", after.created().name(), "created");
+            assertThat(awaitReply(tenants, "eu-1", rival, "GET name")).isEqualTo(rival.name());
+        }
+    }
+
+    @Test
+    void aGroupIsBroughtUpToDateAfterItsFailover() throws Exception {
+        // The databases' group has no replica in ap, so that the failover must start from the outdated one in us.
+        List<String> onlyUs = List.of("us");
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.threeRegions(1), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Before before = prepare(tenants, onlyUs);
+            awaitLearners(cluster, "us-1");
+            cluster.stop("us-1");
+            After after = change(tenants, before, onlyUs);
+            cluster.kill("eu-1");
+            cluster.start("us-1");
+
+            operator.runUntilDone("us-1", "fail-over?from=eu&to=us&run=1&accept-loss");
+
+            assertReconciled(tenants, "us-1", before, after, true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ap", "eu"})
+    void groupsThatAreRestoredToDifferentTimesAreReconciled(String earlier) throws Exception {
+        ClusterPlan plan = backedUp(List.of("ap", "eu"));
+        Before before;
+        After after;
+        long index;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"));
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            before = prepare(tenants, List.of("ap"));
+            operator.runUntilDone("ap-1", "backup?run=1");
+            index = cluster.replica(earlier + "-1", earlier).appliedIndex();
+            after = change(tenants, before, List.of("ap"));
+            operator.runUntilDone("ap-1", "backup?run=2");
+        }
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: anew"), folder.resolve("new"), List.of())) {
+            for (String region : plan.regions()) {
+                restore(
+                        cluster,
+                        region + "-1",
+                        region.equals(earlier) ? List.of("--index", "" + index, "--group", region + "/0") : List.of());
+            }
+            Tenants tenants = new Tenants(cluster);
+
+            assertReconciled(tenants, "ap-1", before, after, earlier.equals("eu"));
+
+            assertThat(tenants.create("eu-1", "next").id())
+                    .isGreaterThan(after.created().id());
+        }
+    }
+
+    @Test
+    void databasesFollowARegionThatIsRestoredUnderAnotherName() throws Exception {
+        Tenant tenant;
+        try (LocalCluster cluster = LocalCluster.start(backedUp(List.of("ap")), folder.resolve("old"));
+                Operator operator = new Operator(cluster)) {
+            tenant = new Tenants(cluster).create("ap-1", "shop");
+            write(new Tenants(cluster), "ap-1", tenant);
+            operator.runUntilDone("ap-1", "backup?run=1");
+        }
+        try (LocalCluster cluster =
+                LocalCluster.start(backedUp(List.of("sa")).with("cluster: anew"), folder.resolve("new"), List.of())) {
+            restore(cluster, "sa-1", List.of("--from-region", "ap"));
+            Tenants tenants = new Tenants(cluster);
+
+            assertThat(awaitReply(tenants, "sa-1", tenant, "GET name")).isEqualTo(tenant.name());
+            assertThat(tenants.on("sa-1")
+                            .find(tenant.uuid())
+                            .orElseThrow()
+                            .getPlacement()
+                            .getHome())
+                    .isEqualTo("sa");
+        }
+    }
+
+    private ClusterPlan backedUp(List<String> regions) throws IOException {
+        Path saved = Files.createDirectories(folder.resolve("saved"));
+        return new ClusterPlan(regions, 1, 0, "").with("backup: {archive-interval: 100ms, folder: " + saved + "}");
+    }
+
+    private void restore(LocalCluster cluster, String node, List<String> options) throws IOException, StartException {
+        Path file = Files.writeString(folder.resolve(node + ".yaml"), cluster.configuration(node));
+        List<String> words = new ArrayList<>(List.of("restore", "--config", file.toString(), "--from-cluster", "test"));
+        words.addAll(options);
+        StringWriter output = new StringWriter();
+        int status = new CommandLine(AdminCommand.class)
+                .setOut(new PrintWriter(output, true))
+                .setErr(new PrintWriter(output, true))
+                .execute(words.toArray(String[]::new));
+        assertThat(status).as(output.toString()).isZero();
+        cluster.start(node);
+    }
+}
