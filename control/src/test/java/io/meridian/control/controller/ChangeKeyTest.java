@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class ChangeKeyTest {
     private static final Topology SEED = new Topology("test", List.of(region("us", "us-1")));
 
-    /** The descriptions that release f06eacd9 stores and compares. */
+    /** The stored descriptions, by which release f06eacd9 compares the kinds that it knows. */
     private static final Map<ChangeKey, String> RELEASED = Map.ofEntries(
             entry(ChangeKind.ADD_NODE.of("us-4", "us", "h:7400"), "add node us-4 to us at h:7400"),
             entry(ChangeKind.JOIN.of("us-4"), "add node us-4, at its own request"),
@@ -44,7 +44,10 @@ final class ChangeKeyTest {
             entry(
                     ChangeKind.MOVE_PREFIX.of("100%s:", "shop", "eu/1"),
                     "move the keys '100%s:' of database shop to eu/1"),
-            entry(ChangeKind.CANCEL_MOVE.of(), "cancel the move"));
+            entry(ChangeKind.CANCEL_MOVE.of(), "cancel the move"),
+            entry(
+                    ChangeKind.PLACE_GROUP.of("shop", "eu", "[eu, us]"),
+                    "give the group of database shop the home eu and the regions [eu, us]"));
 
     private static TopologyChanges.ChangeRequest request(ChangeKey key) {
         return new TopologyChanges.ChangeRequest(key, "run-1", false, false);
