@@ -36,6 +36,11 @@ public final class ActiveExpiry {
         this.clock = clock;
     }
 
+    /** A section that removes expired keys of this database. */
+    public static Section sectionFor(int database, int groupLevel) {
+        return groupLevel < FeatureLevels.LEVEL_3 ? EXPIRE : new Section.ExpireIn(KEYS_MAX, List.of(database));
+    }
+
     /**
      * Starts removing the keys that have expired by now. Keys that expire meanwhile are left to the next tick, or the
      * cycle might never finish.

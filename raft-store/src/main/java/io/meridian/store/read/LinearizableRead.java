@@ -69,10 +69,10 @@ public final class LinearizableRead implements ReadIndexes.Read {
         <T> void readSoon(Supplier<T> reads, Executor back, Consumer<T> then);
 
         /**
-         * Calls the action after the leader's next Expire entry, with whether it was applied. Any thread, possibly
-         * before returning.
+         * Calls the action after the leader's next entry that removes the database's expired keys, with whether it was
+         * applied. Any thread, possibly before returning.
          */
-        void afterExpiry(long appliedIndex, Consumer<Boolean> action);
+        void afterExpiry(int database, long appliedIndex, Consumer<Boolean> action);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class LinearizableRead implements ReadIndexes.Read {
         } else if (nodeClock.nanos() - deadlineNanos > 0) {
             failed("a key has expired, and its removal took too long");
         } else {
-            state.afterExpiry(attempt.appliedIndex(), wasRemoved -> {
+            state.afterExpiry(database, attempt.appliedIndex(), wasRemoved -> {
                 if (wasRemoved) {
                     sinceMillis = attempt.sinceMillis();
                     confirmed();

@@ -74,9 +74,9 @@ public final class NewestState implements LinearizableRead.State {
     }
 
     @Override
-    public void afterExpiry(long appliedIndex, Consumer<Boolean> action) {
+    public void afterExpiry(int database, long appliedIndex, Consumer<Boolean> action) {
         if (batcher.isLeading()) {
-            batcher.add(ActiveExpiry.EXPIRE, action);
+            batcher.add(ActiveExpiry.sectionFor(database, state.groupLevel()), action);
         } else {
             // The leader proposes the Expire section on its own, as soon as the key has expired by its clock.
             var _ = progress.whenApplied(appliedIndex + 1, deadlineMillis, action);

@@ -89,7 +89,7 @@ final class LinearizableReadTest {
         }
 
         @Override
-        public void afterExpiry(long index, Consumer<Boolean> action) {
+        public void afterExpiry(int database, long index, Consumer<Boolean> action) {
             action.accept(removals.get(asked++));
         }
     }
