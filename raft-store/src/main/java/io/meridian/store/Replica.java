@@ -414,6 +414,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         return parts.sleep;
     }
 
+    /** Has a snapshot taken without delay if databases have gone to sleep, so that they are asleep after a restart. */
+    public void saveSleepersSoon() {
+        parts.snapshots.saveSleepersSoon();
+    }
+
     ReplicaParts parts() {
         return parts;
     }

@@ -163,7 +163,8 @@ public final class MachineChecks {
     }
 
     public static List<Finding> memory(Store store, List<Database> databases) {
-        return memory(store.memoryRules(), store.memoryBytes(), store::memoryBytesInOneGroup, databases);
+        long usedBytes = store.memoryBytes() - store.sleep().reclaimableBytes();
+        return memory(store.memoryRules(), usedBytes, store::memoryBytesInOneGroup, databases);
     }
 
     /** Full memory is not a finding for databases that evict keys. */

@@ -76,7 +76,6 @@ public final class ReplicaSleep implements Residency.Host {
     public ReplicaSleep(
             String group, ReplicaFolder replicaFolder, AppliedState state, SleepScheduler node, PeerCopies peers) {
         this.group = group;
-
         this.state = state;
         this.node = node;
         this.disk = node.disk;
@@ -120,6 +119,11 @@ public final class ReplicaSleep implements Residency.Host {
     /** A database's stub; null unless it is asleep. Never blocks. */
     public @Nullable SleepingKeys stubOf(int database) {
         return state.residency().stubOf(database);
+    }
+
+    /** Whether a database has keys in memory. */
+    public boolean isResident(int database) {
+        return state.read(held -> stubOf(database) == null && held.memoryBytes(database) > 0);
     }
 
     /** The stubs of all sleeping databases, in ascending order of id. */

@@ -47,6 +47,8 @@ import picocli.CommandLine.Spec;
             AdminCommand.ReplaceNode.class,
             AdminCommand.TransferLeader.class,
             AdminCommand.Verify.class,
+            AdminCommand.Sleep.class,
+            AdminCommand.Sleeping.class,
             BackupCommands.Make.class,
             BackupCommands.Show.class,
             BackupCommands.Check.class,
@@ -116,6 +118,35 @@ public final class AdminCommand implements Runnable {
             return "hand-over";
         }
     }
+
+    /** {@code meridian admin sleep}. */
+    @Command(
+            name = "sleep",
+            description = "Moves a database from a node's memory to its disk, until the next command needs it.",
+            mixinStandardHelpOptions = true,
+            footer = {"", "Concerns only the node that is asked. Exits with 69 if a database stays awake."})
+    static final class Sleep extends OperationCommand.Mutating {
+        @Parameters(paramLabel = "NAME", arity = "0..1", description = "The database's name.")
+        private @Nullable String name;
+
+        @Option(names = "--all", description = "All databases, including those that never sleep by themselves.")
+        private boolean isAll;
+
+        @Override
+        List<Parameter> parameters() {
+            if (isAll == (name != null)) {
+                throw new ParameterException(spec().commandLine(), "give either a database's name or --all");
+            }
+            return List.of(name == null ? new Parameter("all", "") : new Parameter("name", name));
+        }
+    }
+
+    /** {@code meridian admin sleeping}. */
+    @Command(
+            name = "sleeping",
+            description = "Shows the databases that are asleep on a node.",
+            mixinStandardHelpOptions = true)
+    static final class Sleeping extends OperationCommand {}
 
     /** {@code meridian admin verify}. */
     @Command(

@@ -6,6 +6,7 @@ import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -14,8 +15,9 @@ import java.util.function.BiConsumer;
  * The settings for databases that are managed at run time.
  *
  * @param tokenKey the digest of the key from which their tokens are derived
+ * @param sleepAfter the idle time after which a created database without a setting of its own sleeps; zero for never
  */
-public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax) {
+public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax, Duration sleepAfter) {
     /** Anyone who has one token can guess the key offline, so it must be as strong as a token. */
     private static final int KEY_CHARS_MIN = 32;
 
@@ -43,8 +45,15 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax) 
             "20000",
             "This node creates no database once the cluster has this many managed ones.");
 
+    static final Setting<Duration> SLEEP_AFTER = Setting.withDefault(
+            "sleep.after",
+            DatabaseSettings.IDLE_TIME,
+            "15m",
+            "The idle time after which a created database [leaves memory](sleep.md), unless it has a setting of its "
+                    + "own or holds more than 256 MiB.");
+
     /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(TOKEN_KEY, TOKEN_KEY_FILE, DATABASES_MAX);
+    static final List<Setting<?>> ALL = List.of(TOKEN_KEY, TOKEN_KEY_FILE, DATABASES_MAX, SLEEP_AFTER);
 
     /** @param folder the folder against which a relative path is resolved */
     static CatalogSettings of(Values values, Path folder, BiConsumer<String, String> report) {
@@ -53,7 +62,7 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax) 
         }
         Optional<AccessToken> key = values.find(TOKEN_KEY)
                 .or(() -> values.find(TOKEN_KEY_FILE).flatMap(file -> readKey(folder.resolve(file), report)));
-        return new CatalogSettings(key, values.get(DATABASES_MAX));
+        return new CatalogSettings(key, values.get(DATABASES_MAX), values.get(SLEEP_AFTER));
     }
 
     private static Optional<AccessToken> readKey(Path file, BiConsumer<String, String> report) {

@@ -14,6 +14,9 @@ import java.util.List;
 
 /** The settings of a database in the configuration file. */
 final class DatabaseSettings {
+    /** The time until a database sleeps; zero for never. */
+    static final SettingType<Duration> IDLE_TIME = SettingType.durationOrNever("1s", "365d");
+
     static final Setting<Integer> ID = Setting.optional(
             "databases.<database>.id",
             SettingType.count(0, Database.CONFIGURED_ID_MAX),
@@ -89,6 +92,11 @@ final class DatabaseSettings {
             "The time credits of this database: how long its writes and long reads may take each minute. Beyond "
                     + "that they wait, and then get `BUSY`. Use the same value on all nodes. If unset, there is no "
                     + "limit while the database is alone in its group.");
+    static final Setting<Duration> SLEEP_AFTER = Setting.optional(
+            "databases.<database>.sleep-after",
+            IDLE_TIME,
+            "The idle time after which this database [leaves memory](sleep.md), whatever its size. It also does so "
+                    + "earlier when memory is short. Needs feature level 3. If unset, it never sleeps.");
     static final Setting<AccessToken> USER_TOKEN = Setting.optional(
             "databases.<database>.users.<user>.token",
             SettingType.TOKEN,
@@ -136,6 +144,7 @@ final class DatabaseSettings {
             CONNECTIONS,
             SCRIPT_STEPS,
             TIME,
+            SLEEP_AFTER,
             USER_TOKEN,
             USER_TOKEN_SHA256,
             USER_TOKEN_FILE,

@@ -108,6 +108,14 @@ record SettingType<T>(String expected, Function<String, T> parser, boolean isSec
                         within(amount(text, MILLIS_OF), amount(min, MILLIS_OF), amount(max, MILLIS_OF))));
     }
 
+    /** A duration, or the word {@code never}, which yields zero. */
+    static SettingType<Duration> durationOrNever(String min, String max) {
+        SettingType<Duration> duration = duration(min, max);
+        return of(
+                duration.expected() + ", or never",
+                text -> text.equals("never") ? Duration.ZERO : duration.parser().apply(text));
+    }
+
     static <E extends Enum<E>> SettingType<E> oneOf(Class<E> words) {
         List<E> all = List.of(words.getEnumConstants());
         return of(

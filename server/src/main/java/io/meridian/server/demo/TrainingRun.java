@@ -3,6 +3,7 @@ package io.meridian.server.demo;
 
 import io.meridian.metadata.HostPort;
 import io.meridian.server.demo.DemoCluster.Member;
+import io.meridian.store.Replica;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Runs a typical workload on a demo cluster while the JVM records an AOT cache for faster starts (JEP 483, 514).
  *
  * <p>Clients connect to leaders, followers and learners, and use single commands, pipelines, every consistency level
- * and REST; one probe calls an admin port.
+ * and REST; one probe calls an admin port. At the end the database sleeps and wakes.
  */
 public final class TrainingRun {
     private static final List<String> LEVELS = List.of("eventual", "session", "linearizable");
@@ -33,6 +34,7 @@ public final class TrainingRun {
     private static final int FILLING_PIPELINE = 1_000;
     // Enough for the tables to grow and for keys to be prefetched, as on a real node.
     private static final int KEYS = 30_000;
+    private static final int WAKES = 3;
     private static final String VALUE = "v".repeat(100);
 
     private final DemoCluster cluster;
@@ -67,6 +69,18 @@ public final class TrainingRun {
                 } catch (ExecutionException failed) {
                     throw new IOException("a client of the training run failed", failed.getCause());
                 }
+            }
+        }
+        sleepAndWake(cluster.members().getFirst());
+    }
+
+    private static void sleepAndWake(Member member) throws IOException {
+        for (int round = 0; round < WAKES; round++) {
+            try (DemoClient client = new DemoClient(member.resp())) {
+                for (Replica replica : member.node().serving().store().replicas()) {
+                    var _ = replica.sleep().sleep(0);
+                }
+                client.call("GET", key());
             }
         }
     }

@@ -38,6 +38,7 @@ public final class CatalogParts implements AutoCloseable {
         this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);
+        store.sleep().rules(new SleepRules(config, router.catalog()));
         tick();
     }
 

@@ -336,6 +336,10 @@ public final class Node implements AutoCloseable {
                         serving.router(),
                         serving.metadata().moves())
                 .addTo(operations);
+        SleepOperations sleep =
+                new SleepOperations(serving.store(), serving.router().catalog());
+        sleep.addTo(operations);
+        doctor.check("sleeping databases", sleep::findings);
         operations.add(
                 "verify",
                 Operation.Role.OPERATE,

@@ -44,6 +44,8 @@ final class NodeReplicas {
         this.store = store;
         this.addresses = addresses;
         this.regions = regions;
+        // Replicas replay their logs before the router, and with it the live catalog, exists.
+        store.sleep().rules(new SleepRules(config, config.databases().newCatalog()));
     }
 
     /** The other regions, as the transport knows them. */

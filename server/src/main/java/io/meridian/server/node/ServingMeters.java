@@ -14,6 +14,7 @@ import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.common.ReplicaCounters;
+import io.meridian.store.sleep.SleepScheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,6 +62,7 @@ final class ServingMeters {
 
     void measure(Serving serving) {
         measureStore(serving);
+        measureSleep(serving.store().sleep());
         measureClients(serving);
         measureCommands(serving.router().counters());
         meters.gauge(
@@ -91,7 +93,7 @@ final class ServingMeters {
         Store store = serving.store();
         meters.gauge(
                 "meridian.memory.used.bytes",
-                "Memory used by the keys and values of all databases on this node.",
+                "Memory used by the keys and values of all resident databases on this node.",
                 Map.of(),
                 () -> store.memoryBytes());
         meters.gauge(
@@ -121,6 +123,36 @@ final class ServingMeters {
                 "Bytes of Raft messages received from other nodes, including snapshots.",
                 Map.of(),
                 () -> serving.peerTraffic().bytesReceived());
+    }
+
+    private void measureSleep(SleepScheduler sleep) {
+        meters.gauge(
+                "meridian.memory.reclaimable.bytes",
+                "The part of the used memory that this node frees when needed, by putting databases to sleep.",
+                Map.of(),
+                sleep::reclaimableBytes);
+        meters.gauge(
+                "meridian.sleep.databases",
+                "Databases that are asleep on this node, counted once per group.",
+                Map.of(),
+                sleep::sleepingCount);
+        meters.gauge(
+                "meridian.sleep.bytes",
+                "Memory that the sleeping databases would use if they were awake.",
+                Map.of(),
+                sleep::sleepingBytes);
+        meters.gauge(
+                "meridian.sleep.damaged",
+                "Sleeping databases whose file is unusable and has not been replaced.",
+                Map.of(),
+                sleep::damagedCount);
+        meters.count("meridian.sleep.sleeps", "Times that a database left memory.", Map.of(), sleep::sleeps);
+        meters.count("meridian.sleep.repairs", "Unusable files replaced by a peer's copy.", Map.of(), sleep::repairs);
+        meters.histogram(
+                "meridian.sleep.wake.seconds",
+                "Time to wake a database, including making room for it.",
+                Map.of(),
+                view(sleep.wakeMicros(), 1e-6, MICROS_MAX));
     }
 
     private void measureClients(Serving serving) {
