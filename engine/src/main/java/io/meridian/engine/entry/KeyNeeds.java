@@ -7,6 +7,7 @@ import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeyFlag;
 import io.meridian.engine.command.Spec;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -45,7 +46,7 @@ public final class KeyNeeds {
             namesSleeper |= isAsleep.test(item.database());
         }
         if (!namesSleeper) {
-            return Set.of();
+            return Collections.emptySet();
         }
         Set<Integer> needed = new LinkedHashSet<>();
         ByteReader in = new ByteReader(batch.bytes().toBytes());
@@ -56,6 +57,6 @@ public final class KeyNeeds {
                 needed.add(item.database());
             }
         }
-        return needed;
+        return Collections.unmodifiableSet(needed);
     }
 }

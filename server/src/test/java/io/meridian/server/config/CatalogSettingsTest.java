@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,8 @@ final class CatalogSettingsTest {
 
         assertThat(load("token-key-file: key")).isEqualTo(load("token-key: " + KEY));
         assertThat(load("token-key-file: key").tokenKey()).isPresent();
-        assertThat(load("max-databases: 5")).isEqualTo(new CatalogSettings(Optional.empty(), 5, Duration.ofMinutes(15)));
+        assertThat(load("max-databases: 5"))
+                .isEqualTo(new CatalogSettings(Optional.empty(), 5, Duration.ofMinutes(15)));
         assertThatThrownBy(() -> load("token-key-file: key, token-key: " + KEY)).hasMessageContaining("conflicts");
         assertThatThrownBy(() -> load("token-key-file: missing")).hasMessageContaining("cannot be read");
     }
