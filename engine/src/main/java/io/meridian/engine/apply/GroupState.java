@@ -432,6 +432,7 @@ public final class GroupState {
     }
 
     void end(long index) {
+        keys.endEntry(epochMillis);
         appliedIndex = index;
         isApplying = false;
     }

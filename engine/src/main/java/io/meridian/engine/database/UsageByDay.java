@@ -1,53 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.database;
 
+import static io.meridian.engine.database.DayTable.saturatedSum;
+
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
-import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A database's daily usage across all nodes; replicated with its keys.
+ * A database's daily requests and bandwidth across all nodes; replicated with its keys.
  *
  * <p>Each node reports its total since it started, not a delta, so lost and duplicated reports do no harm.
  *
  * <p>Changed under the group's exclusive lock, read under its shared lock.
  */
 public final class UsageByDay {
+    private static final int COLUMNS = 5;
+    private static final DayTable NO_DAYS = DayTable.empty(COLUMNS);
+    private static final DayTable NO_SCRIPTS = DayTable.empty(1);
+
     /** The shared empty usage; never modified. */
     public static final UsageByDay NONE = new UsageByDay();
 
-    /** Three months of history are kept. */
-    static final int DAYS_MAX = 92;
-
-    // By day number since 1970-01-01, in UTC.
-    private final NavigableMap<Long, Amounts> days = new TreeMap<>();
-    // By node name, with one entry for every node that the cluster has ever had.
+    private DayTable days = NO_DAYS;
+    // Counted from feature level 3, and stored separately, so that earlier levels keep their format.
+    private DayTable scripts = NO_SCRIPTS;
+    // By node name, with one entry for every node that has ever served the database.
     private final TreeMap<Bytes, Report> nodes = new TreeMap<>();
 
     /**
      * Usage counters, which only grow.
      *
      * @param others commands that neither read nor write keys
+     * @param scripts the reads and writes that ran a script or function
      */
-    public record Amounts(long reads, long writes, long others, long receivedBytes, long sentBytes) {
-        public static final Amounts NOTHING = new Amounts(0, 0, 0, 0, 0);
+    public record Amounts(long reads, long writes, long others, long receivedBytes, long sentBytes, long scripts) {
+        public static final Amounts NOTHING = new Amounts(0, 0, 0, 0, 0, 0);
 
-        /** The commands that count towards the daily quota. */
+        /** The commands that are billed, and that count towards the daily quota. */
         public long commands() {
-            return reads + writes;
+            return saturatedSum(reads, writes);
+        }
+
+        /** The bytes in both directions. */
+        public long bandwidthBytes() {
+            return saturatedSum(receivedBytes, sentBytes);
+        }
+
+        public Amounts withScripts(long count) {
+            return new Amounts(reads, writes, others, receivedBytes, sentBytes, count);
         }
 
         public Amounts plus(Amounts more) {
             return new Amounts(
-                    reads + more.reads,
-                    writes + more.writes,
-                    others + more.others,
-                    receivedBytes + more.receivedBytes,
-                    sentBytes + more.sentBytes);
+                    saturatedSum(reads, more.reads),
+                    saturatedSum(writes, more.writes),
+                    saturatedSum(others, more.others),
+                    saturatedSum(receivedBytes, more.receivedBytes),
+                    saturatedSum(sentBytes, more.sentBytes),
+                    saturatedSum(scripts, more.scripts));
         }
 
         /** The increase since an earlier reading; never negative. */
@@ -57,7 +71,8 @@ public final class UsageByDay {
                     Math.max(0, writes - earlier.writes),
                     Math.max(0, others - earlier.others),
                     Math.max(0, receivedBytes - earlier.receivedBytes),
-                    Math.max(0, sentBytes - earlier.sentBytes));
+                    Math.max(0, sentBytes - earlier.sentBytes),
+                    Math.max(0, scripts - earlier.scripts));
         }
 
         private void writeTo(ByteWriter out) {
@@ -69,7 +84,7 @@ public final class UsageByDay {
         }
 
         private static Amounts readFrom(ByteReader in) {
-            return new Amounts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
+            return new Amounts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), 0);
         }
     }
 
@@ -95,12 +110,11 @@ public final class UsageByDay {
         Amounts known = reportedBy(node, processId);
         Amounts more = total.since(known);
         nodes.put(node.copy(), new Report(processId, known.plus(more)));
-        if (more.equals(Amounts.NOTHING)) {
-            return;
+        if (!more.equals(Amounts.NOTHING)) {
+            days = days.plus(day, more.reads, more.writes, more.others, more.receivedBytes, more.sentBytes);
         }
-        days.merge(day, more, Amounts::plus);
-        while (days.size() > DAYS_MAX) {
-            days.pollFirstEntry();
+        if (more.scripts > 0) {
+            scripts = scripts.plus(day, more.scripts);
         }
     }
 
@@ -112,24 +126,45 @@ public final class UsageByDay {
 
     /** The usage on one day. */
     public Amounts on(long day) {
-        return days.getOrDefault(day, Amounts.NOTHING);
+        int row = days.rowOf(day);
+        if (row < 0) {
+            return Amounts.NOTHING;
+        }
+        int scriptsRow = scripts.rowOf(day);
+        return new Amounts(
+                days.value(row, 0),
+                days.value(row, 1),
+                days.value(row, 2),
+                days.value(row, 3),
+                days.value(row, 4),
+                scriptsRow < 0 ? 0 : scripts.value(scriptsRow, 0));
     }
 
-    /** A read-only view of all days with usage, by day number. */
+    /** A copy of all days with usage, by day number. */
     public NavigableMap<Long, Amounts> days() {
-        return Collections.unmodifiableNavigableMap(days);
+        NavigableMap<Long, Amounts> all = new TreeMap<>();
+        for (int row = 0; row < days.rows(); row++) {
+            all.put(days.day(row), on(days.day(row)));
+        }
+        return all;
     }
 
     /** A copy for later serialization. */
     public UsageByDay copy() {
+        return between(Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    /** A copy with only the days from one to another, both included. */
+    public UsageByDay between(long firstDay, long lastDay) {
         UsageByDay copy = new UsageByDay();
-        copy.days.putAll(days);
+        copy.days = days.between(firstDay, lastDay);
+        copy.scripts = scripts.between(firstDay, lastDay);
         copy.nodes.putAll(nodes);
         return copy;
     }
 
     /**
-     * Serializes the usage.
+     * Serializes the usage, without the script counts.
      *
      * <pre>
      * usage   = count:varint (day:varint amounts)* count:varint (node:bytes start:i64 amounts)*
@@ -137,11 +172,7 @@ public final class UsageByDay {
      * </pre>
      */
     public void writeTo(ByteWriter out) {
-        out.varint(days.size());
-        days.forEach((day, amounts) -> {
-            out.varint(day);
-            amounts.writeTo(out);
-        });
+        days.writeTo(out);
         out.varint(nodes.size());
         nodes.forEach((node, report) -> {
             out.bytes(node);
@@ -152,12 +183,27 @@ public final class UsageByDay {
 
     public static UsageByDay readFrom(ByteReader in) {
         UsageByDay all = new UsageByDay();
-        for (int left = in.count(); left > 0; left--) {
-            all.days.put(in.varint(), Amounts.readFrom(in));
-        }
+        all.days = DayTable.readFrom(in, COLUMNS);
         for (int left = in.count(); left > 0; left--) {
             all.nodes.put(in.bytes().copy(), new Report(in.i64(), Amounts.readFrom(in)));
         }
         return all;
+    }
+
+    /** Whether any script was counted, which is possible only from feature level 3. */
+    public boolean hasScripts() {
+        return scripts.rows() > 0;
+    }
+
+    /** Appends {@code count:varint (day:varint scripts:varint)*}, then each node's total, in the order of the nodes. */
+    public void writeScriptsTo(ByteWriter out) {
+        scripts.writeTo(out);
+        nodes.values().forEach(report -> out.varint(report.total.scripts));
+    }
+
+    /** Completes the result of {@link #readFrom} with what {@link #writeScriptsTo} wrote. */
+    public void readScriptsFrom(ByteReader in) {
+        scripts = DayTable.readFrom(in, 1);
+        nodes.replaceAll((_, report) -> new Report(report.processId, report.total.withScripts(in.varint())));
     }
 }

@@ -102,6 +102,7 @@ public final class ActiveExpiry {
         group.effects().beginWithoutWriter();
         for (int database : databases) {
             if (removed < limit && isDue(database, nowMillis)) {
+                group.auxiliary().storage().touch(database);
                 group.residency().enter(database, true);
                 for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                     removed += expire(database, number, nowMillis, limit - removed);

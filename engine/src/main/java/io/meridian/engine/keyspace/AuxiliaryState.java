@@ -21,6 +21,9 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.StorageByDay;
+import io.meridian.engine.usage.StorageLedger;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -53,6 +56,8 @@ public final class AuxiliaryState {
     private static final int RECORD_COPY = 10;
     private static final int DROPPED_IDS = 11;
     private static final int NONCES = 20;
+    private static final int SCRIPT_COUNTS = 21;
+    private static final int STORAGE = 22;
 
     /** The kinds that the digest of a single database leaves out. */
     private static final List<Integer> CATALOG_KINDS = List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS);
@@ -61,6 +66,7 @@ public final class AuxiliaryState {
     private final LongConsumer reserveMemory;
     private final Effects effects;
     private final KeyOwnerships ownerships;
+    private final StorageLedger storage;
     private final SubscriberTable subscribers;
     private final RecordTable records;
     private final OpenDatabases databases;
@@ -98,6 +104,7 @@ public final class AuxiliaryState {
         this.reserveMemory = reserveMemory;
         this.effects = effects;
         this.ownerships = new KeyOwnerships(memory);
+        this.storage = new StorageLedger(ownerships);
         this.subscribers = new SubscriberTable(memory::add);
         this.records = new RecordTable(memory);
         this.databases = new OpenDatabases(memory);
@@ -105,6 +112,22 @@ public final class AuxiliaryState {
 
     SubscriberTable subscribers() {
         return subscribers;
+    }
+
+    StorageLedger storage() {
+        return storage;
+    }
+
+    /** See {@link KeyspaceView#usageOf}. */
+    GroupUsage usageOf(int database, long keys, long nowSecond, long firstDay, long lastDay) {
+        StorageByDay history = storage.find(database).orElseGet(() -> new StorageByDay(nowSecond));
+        return new GroupUsage(
+                databases.isWritable(database),
+                Optional.ofNullable(ownerships.all().get(database)),
+                keys,
+                history.bytes(),
+                usage(database).between(firstDay, lastDay),
+                history.until(nowSecond).between(firstDay, lastDay));
     }
 
     RecordTable records() {
@@ -139,6 +162,7 @@ public final class AuxiliaryState {
             Optional.ofNullable(scripts.remove(database)).ifPresent(ScriptCache::clearAll);
             Optional.ofNullable(idempotencyTables.remove(database)).ifPresent(IdempotencyTable::clear);
             subscribers.clear(database);
+            storage.drop(database);
             databases.close(database);
         }
     }
@@ -275,6 +299,7 @@ public final class AuxiliaryState {
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
      *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
+     *           | 21 script counts of the usage | 22 storage history
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -301,7 +326,14 @@ public final class AuxiliaryState {
         users.forEach((database, changed) -> all.add(new Frozen(USERS, database, changed.copy()::writeTo)));
         idempotencyTables.forEach(
                 (database, kept) -> all.add(new Frozen(IDEMPOTENCY_KEYS, database, kept.frozen()::writeTo)));
-        usages.forEach((database, used) -> all.add(new Frozen(USAGE, database, used.copy()::writeTo)));
+        usages.forEach((database, used) -> {
+            UsageByDay copy = used.copy();
+            all.add(new Frozen(USAGE, database, copy::writeTo));
+            if (copy.hasScripts()) {
+                all.add(new Frozen(SCRIPT_COUNTS, database, copy::writeScriptsTo));
+            }
+        });
+        storage.freeze((content, database) -> all.add(new Frozen(STORAGE, database, content)));
         nonceTables.forEach((database, nonces) -> all.add(new Frozen(NONCES, database, nonces.frozen())));
         MetadataDocument kept = metadata;
         if (kept.version() > 0) {
@@ -339,6 +371,8 @@ public final class AuxiliaryState {
                 case IDEMPOTENCY_KEYS -> idempotencyTableToChange(database).addFrom(in, 0);
                 case USAGE -> usages.put(database, UsageByDay.readFrom(in));
                 case NONCES -> noncesToChange(database).replace(in);
+                case SCRIPT_COUNTS -> usageToChange(database).readScriptsFrom(in);
+                case STORAGE -> storage.readFrom(database, in);
                 case METADATA ->
                     metadata = new MetadataDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));

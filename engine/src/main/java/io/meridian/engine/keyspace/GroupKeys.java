@@ -19,6 +19,7 @@ import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;
@@ -84,6 +85,9 @@ public final class GroupKeys {
     }
 
     public void featureLevel(int to) {
+        if (featureLevel < StorageLedger.LEVEL && to >= StorageLedger.LEVEL) {
+            databases.forEach(auxiliary.storage()::touch);
+        }
         featureLevel = to;
     }
 
@@ -229,9 +233,20 @@ public final class GroupKeys {
         inPlace.beginMutation();
     }
 
+    /** Records the sizes that the entry has changed. */
+    public void endEntry(long nowMillis) {
+        auxiliary.storage().endEntry(featureLevel, wallSecond(nowMillis), this::memoryBytes);
+    }
+
+    /** Converts a group time to seconds of the agreed wall clock. */
+    long wallSecond(long groupMillis) {
+        return Math.floorDiv(groupMillis - aheadMillis, 1_000);
+    }
+
     /** Starts the entry's next command or transaction. */
     public void beginItem(int database) {
         budget.beginItem(database);
+        auxiliary.storage().touch(database);
         if (featureLevel >= ScriptBudget.SEPARATE_LEVEL) {
             scriptWork.beginItem(database);
         } else {
@@ -332,6 +347,7 @@ public final class GroupKeys {
         boolean keepAll = removals.flushedAt(database, number) > chosenAt || blocksEviction(database, nowMillis);
         int removed = 0;
         effects.beginWithoutWriter();
+        auxiliary.storage().touch(database);
         residency().enter(database, true);
         for (Bytes key : keys) {
             Object slot = at(database, number).find(key);
@@ -359,6 +375,8 @@ public final class GroupKeys {
         boolean existed = Slot.effectiveExpiry(old) > nowMillis;
         if (serves(database, key)) {
             effects.changed(database, number, key, existed ? event : KeyEvent.EXPIRED);
+        } else {
+            auxiliary.storage().removedForeign(database, Slot.memoryBytes(old), wallSecond(nowMillis));
         }
         return existed;
     }

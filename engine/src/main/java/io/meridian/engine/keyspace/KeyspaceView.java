@@ -12,6 +12,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
@@ -176,6 +177,9 @@ public interface KeyspaceView {
 
     /** The database's usage counters, for reading only. */
     UsageByDay usage();
+
+    /** What the group has recorded about any database, from one day to another. It does not wake the database. */
+    GroupUsage usageOf(int database, long firstDay, long lastDay);
 
     /** The managed databases of the group, for reading only. */
     OpenDatabases databases();

@@ -8,6 +8,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class MoveSteps {
 
     private final GroupKeys keys;
     private final KeyOwnerships ownerships;
+    private final StorageLedger storage;
     private final int database;
     private final long nowMillis;
     private final long version;
@@ -34,6 +36,7 @@ public final class MoveSteps {
     MoveSteps(GroupKeys keys, int database, long nowMillis, long version) {
         this.keys = keys;
         this.ownerships = keys.auxiliary().ownerships();
+        this.storage = keys.auxiliary().storage();
         this.database = database;
         this.nowMillis = nowMillis;
         this.version = version;
@@ -99,7 +102,9 @@ public final class MoveSteps {
             }
             return 1;
         });
+        long bytesBefore = keys.memoryBytes(database);
         foreignKeys.forEach(held::remove);
+        storage.removedForeign(database, bytesBefore - keys.memoryBytes(database), keys.wallSecond(nowMillis));
         // The end tag carries over into the next numbered database.
         return put(now.swept(Stage.SWEEPING, ((long) number << Integer.SIZE) + next));
     }
@@ -130,7 +135,11 @@ public final class MoveSteps {
         if (isLast) {
             List<Bytes> batch = ownerships.takeChunks(database);
             batch.add(chunk);
-            MovedBatch.apply(batch, keys, database, version, types);
+            long bytesBefore = keys.memoryBytes(database);
+            MovedBatch.apply(batch, keys, database, version, types, nowMillis);
+            if (keys.featureLevel() >= StorageLedger.LEVEL) {
+                storage.arrived(database, keys.memoryBytes(database) - bytesBefore, keys.wallSecond(nowMillis));
+            }
         } else {
             ownerships.addChunk(database, chunk);
         }
@@ -141,6 +150,7 @@ public final class MoveSteps {
     public KeyOwnership startServing(long revision, Layout next) {
         KeyOwnership now = at(revision, Stage.ARRIVING);
         keys.effects().usersChanged(database);
+        storage.startServing(database, keys.wallSecond(nowMillis));
         keys.residency().arrived(database);
         return put(now.at(Stage.SETTLED, next, next));
     }
@@ -168,6 +178,7 @@ public final class MoveSteps {
     }
 
     private KeyOwnership put(KeyOwnership now) {
+        storage.beforeStep(database, now, keys.wallSecond(nowMillis));
         ownerships.put(database, now);
         return now;
     }

@@ -8,6 +8,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
+import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
@@ -25,6 +26,8 @@ import java.util.Queue;
  *       | 5 idempotency keys                           as in a snapshot, but added to the existing ones
  *       | 20 nonces                                    as in a snapshot
  *       | 6 bringsUsers:u8 copy                        the record of a managed database; see DatabaseCopy
+ *       | 21 script counts of the preceding usage      as in a snapshot
+ *       | 22 storage history                           see StorageByDay
  * </pre>
  */
 final class MovedBatch {
@@ -35,6 +38,8 @@ final class MovedBatch {
     static final int USAGE = 4;
     static final int IDEMPOTENCY_KEYS = 5;
     static final int NONCES = 20;
+    static final int SCRIPT_COUNTS = 21;
+    static final int STORAGE = 22;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -55,7 +60,8 @@ final class MovedBatch {
     }
 
     /** Applies a batch to a group; throws CorruptBytesException if the chunks are malformed. */
-    static void apply(List<Bytes> chunks, GroupKeys keys, int database, long version, ValueTypes types) {
+    static void apply(
+            List<Bytes> chunks, GroupKeys keys, int database, long version, ValueTypes types, long nowMillis) {
         Queue<Bytes> left = new ArrayDeque<>(chunks);
         long workUnits = chunks.stream().mapToLong(Bytes::length).sum() / Value.BYTES_PER_WORK_UNIT;
         ByteReader in = new ByteReader(left.remove(), left::poll);
@@ -76,6 +82,11 @@ final class MovedBatch {
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
+                case SCRIPT_COUNTS -> keys.auxiliary().usageToChange(database).readScriptsFrom(in);
+                case STORAGE ->
+                    keys.auxiliary()
+                            .storage()
+                            .historyArrived(database, StorageByDay.readFrom(in), keys.wallSecond(nowMillis));
                 case IDEMPOTENCY_KEYS ->
                     keys.auxiliary().idempotencyTableToChange(database).addFrom(in, shiftMillis);
                 case RECORD -> {

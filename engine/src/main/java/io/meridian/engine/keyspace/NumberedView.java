@@ -17,6 +17,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
@@ -258,6 +259,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public RecordTable records() {
         return keys.auxiliary().records();
+    }
+
+    @Override
+    public GroupUsage usageOf(int id, long firstDay, long lastDay) {
+        return keys.auxiliary().usageOf(id, keys.size(id), keys.wallSecond(nowMillis()), firstDay, lastDay);
     }
 
     @Override

@@ -4,7 +4,9 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.ScriptCache;
 import java.util.ArrayList;
@@ -211,9 +213,22 @@ public final class OutboundKeys {
             takenScripts = scripts;
             batch.add(MovedBatch.SCRIPTS, scripts::writeTo);
         }
+        // Level 3 items are sent only after the keys were released. They cannot change any more by then, and the mover
+        // has compared the groups' feature levels since.
+        boolean hasLeft = auxiliary.ownerships().isAt(database, KeyOwnership.Stage.LEFT);
+        if (hasLeft && !from.groups().stream().allMatch(to::has)) {
+            auxiliary
+                    .storage()
+                    .find(database)
+                    .ifPresent(history -> batch.add(MovedBatch.STORAGE, history.copy()::writeTo));
+        }
         if (!from.main().equals(to.main())) {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
-            batch.add(MovedBatch.USAGE, auxiliary.usage(database).copy()::writeTo);
+            UsageByDay usage = auxiliary.usage(database).copy();
+            batch.add(MovedBatch.USAGE, usage::writeTo);
+            if (hasLeft && usage.hasScripts()) {
+                batch.add(MovedBatch.SCRIPT_COUNTS, usage::writeScriptsTo);
+            }
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
         }
         DatabaseCopy copy = auxiliary.databases().find(database);

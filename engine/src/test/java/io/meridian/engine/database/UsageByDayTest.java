@@ -16,7 +16,7 @@ class UsageByDayTest {
     private final UsageByDay usage = new UsageByDay();
 
     private static Amounts of(long reads) {
-        return new Amounts(reads, 2 * reads, 3, 4, 5);
+        return new Amounts(reads, 2 * reads, 3, 4, 5, 0);
     }
 
     @Test
@@ -28,7 +28,7 @@ class UsageByDayTest {
         usage.report(OTHER, 8, of(100), 101);
 
         assertThat(usage.on(100)).isEqualTo(of(10));
-        assertThat(usage.on(101)).isEqualTo(new Amounts(115, 230, 3, 4, 5));
+        assertThat(usage.on(101)).isEqualTo(new Amounts(115, 230, 3, 4, 5, 0));
         assertThat(usage.reportedBy(NODE, 7)).isEqualTo(of(25));
     }
 
@@ -51,7 +51,7 @@ class UsageByDayTest {
 
     @Test
     void theOldestDaysAreDroppedAndACopyIsEqual() {
-        for (int day = 0; day < 2 * UsageByDay.DAYS_MAX; day++) {
+        for (int day = 0; day < 2 * DayTable.DAYS_MAX; day++) {
             usage.report(NODE, 7, of(day + 1), day);
         }
         ByteWriter out = new ByteWriter(64);
@@ -59,7 +59,7 @@ class UsageByDayTest {
 
         UsageByDay copy = UsageByDay.readFrom(new ByteReader(out.toBytes()));
 
-        assertThat(copy.days()).isEqualTo(usage.days()).hasSize(UsageByDay.DAYS_MAX);
-        assertThat(copy.reportedBy(NODE, 7)).isEqualTo(of(2 * UsageByDay.DAYS_MAX));
+        assertThat(copy.days()).isEqualTo(usage.days()).hasSize(DayTable.DAYS_MAX);
+        assertThat(copy.reportedBy(NODE, 7)).isEqualTo(of(2 * DayTable.DAYS_MAX));
     }
 }

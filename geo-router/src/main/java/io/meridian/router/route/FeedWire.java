@@ -100,11 +100,17 @@ public final class FeedWire {
                 .setOthers(amounts.others())
                 .setReceivedBytes(amounts.receivedBytes())
                 .setSentBytes(amounts.sentBytes())
+                .setScripts(amounts.scripts())
                 .build();
     }
 
     public static Amounts amounts(Used used) {
         return new Amounts(
-                used.getReads(), used.getWrites(), used.getOthers(), used.getReceivedBytes(), used.getSentBytes());
+                used.getReads(),
+                used.getWrites(),
+                used.getOthers(),
+                used.getReceivedBytes(),
+                used.getSentBytes(),
+                used.getScripts());
     }
 }

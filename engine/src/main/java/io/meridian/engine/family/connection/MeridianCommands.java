@@ -5,7 +5,6 @@ import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.DIAGNOSTIC;
 import static io.meridian.engine.command.Flag.FAST;
-import static io.meridian.engine.command.Flag.FROM_NODES;
 import static io.meridian.engine.command.Flag.LOADING;
 import static io.meridian.engine.command.Flag.NEEDS_CONNECTION;
 import static io.meridian.engine.command.Flag.NOSCRIPT;
@@ -21,17 +20,12 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
-import io.meridian.engine.command.Command.Mutation;
-import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.command.Session;
-import io.meridian.engine.database.UsageByDay;
-import io.meridian.engine.database.UsageByDay.Amounts;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.Timeout;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,10 +40,6 @@ public final class MeridianCommands {
     private static final Flag[] USERS = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI};
     private static final Flag[] IDEMPOTENT = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, RUNS_IN_MULTI};
 
-    private static final Flag[] USED = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, STALE};
-
-    private static final int DEFAULT_DAYS = 31;
-
     public static final List<Command> ALL = List.of(
             MERIDIAN.container("MERIDIAN", SINCE, NEEDS_CONNECTION),
             MERIDIAN.local("MERIDIAN|CONSISTENCY", -2, SINCE, MeridianCommands::consistency, IMMEDIATE),
@@ -60,8 +50,9 @@ public final class MeridianCommands {
                     .atLevel(2),
             MERIDIAN.local("MERIDIAN|DIGEST", 2, SINCE, _ -> MeridianCommands::digest, DIGEST),
             MERIDIAN.read("MERIDIAN|USERS", 2, KeySpec.NONE, SINCE, _ -> MeridianCommands::users, USERS),
-            MERIDIAN.read("MERIDIAN|USAGE", -2, KeySpec.NONE, SINCE, MeridianCommands::usage),
-            MERIDIAN.write("MERIDIAN|USED", 10, KeySpec.NONE, SINCE, MeridianCommands::reportUsage, USED),
+            UsageCommands.USAGE,
+            UsageCommands.USED,
+            UsageCommands.USAGE_OF,
             MERIDIAN.local("MERIDIAN|HELP", 2, SINCE, _ -> _ -> help(), NEEDS_CONNECTION, LOADING, STALE));
 
     private MeridianCommands() {}
@@ -77,55 +68,6 @@ public final class MeridianCommands {
     /** The database's ACL users, for nodes whose own replica cannot provide them yet. */
     private static Reply users(KeyspaceView keys) {
         return new Reply.Bulk(keys.users().encoded());
-    }
-
-    private static Query usage(Args args) {
-        if (args.count() > 3) {
-            throw new CommandException(Errors.wrongArity("MERIDIAN|USAGE"));
-        }
-        long maxDays = args.count() == 3 ? args.longAt(2) : DEFAULT_DAYS;
-        if (maxDays < 1) {
-            throw new CommandException(Errors.NOT_POSITIVE);
-        }
-        return keys -> {
-            List<Reply> days = new ArrayList<>();
-            keys.usage().days().descendingMap().forEach((day, amounts) -> {
-                if (days.size() < maxDays) {
-                    days.add(day(day, amounts));
-                }
-            });
-            return new Reply.Array(days);
-        };
-    }
-
-    private static Reply day(long day, Amounts amounts) {
-        return new Reply.Pairs(List.of(
-                Reply.Bulk.of("day"),
-                Reply.Bulk.of(LocalDate.ofEpochDay(day).toString()),
-                Reply.Bulk.of("reads"),
-                Reply.Int.of(amounts.reads()),
-                Reply.Bulk.of("writes"),
-                Reply.Int.of(amounts.writes()),
-                Reply.Bulk.of("other-commands"),
-                Reply.Int.of(amounts.others()),
-                Reply.Bulk.of("received-bytes"),
-                Reply.Int.of(amounts.receivedBytes()),
-                Reply.Bulk.of("sent-bytes"),
-                Reply.Int.of(amounts.sentBytes())));
-    }
-
-    /** A node reports a database's cumulative usage on that node, from the node's start to the end of the given day. */
-    private static Mutation reportUsage(Args args) {
-        Bytes node = args.bytesAt(2);
-        long start = args.longAt(3);
-        Amounts total = new Amounts(args.longAt(4), args.longAt(5), args.longAt(6), args.longAt(7), args.longAt(8));
-        long day = args.longAt(9);
-        return (keys, _) -> {
-            // The node's clock may be ahead of the group's.
-            long today = UsageByDay.dayOf(keys.nowMillis() - keys.aheadMillis());
-            keys.usageToChange().report(node, start, total, Math.min(day, today));
-            return Reply.OK;
-        };
     }
 
     private static Reply last(Session session) {
