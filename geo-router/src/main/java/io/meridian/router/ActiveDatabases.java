@@ -54,6 +54,7 @@ final class ActiveDatabases implements Layouts.Listener {
         users.redefine(id);
         if (change.after().isEmpty()) {
             sessions.disconnect(id);
+            metering.removed(id);
             forget(id);
         }
     }

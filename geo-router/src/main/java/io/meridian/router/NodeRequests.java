@@ -15,6 +15,7 @@ import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.proto.ClientsRequest;
 import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
+import io.meridian.proto.UsageRequest;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.peer.NodeCalls;
 import io.meridian.router.peer.ProcessWatch;
@@ -22,7 +23,10 @@ import io.meridian.router.peer.ReadReports;
 import io.meridian.router.pubsub.SubscriberLiveness;
 import io.meridian.router.pubsub.SubscriberReports;
 import io.meridian.router.route.RouteTable;
+import io.meridian.rpc.Broadcast;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers other nodes' requests about this node's clients, and runs the periodic node-to-node work (ADR 0070). Safe for
@@ -36,6 +40,9 @@ public final class NodeRequests implements NodeCalls.Handler {
     private final SubscriberReports subscriberReports;
     private final SubscriberLiveness subscriberLiveness;
     private final ReadReports readReports;
+    private final NodeCalls calls;
+    // Null while the node starts.
+    private volatile @Nullable Function<UsageRequest, Reply> usageHandler;
 
     /** @param processId unique across nodes and restarts, and not 0 */
     NodeRequests(
@@ -48,6 +55,7 @@ public final class NodeRequests implements NodeCalls.Handler {
         this.context = context;
         this.routeTable = routeTable;
         this.sessions = sessions;
+        this.calls = calls;
         this.processId = processId;
         this.subscriberReports = subscriberReports;
         this.subscriberLiveness = new SubscriberLiveness(
@@ -60,6 +68,18 @@ public final class NodeRequests implements NodeCalls.Handler {
         subscriberReports.repair();
         subscriberLiveness.check();
         readReports.send(routeTable.views());
+    }
+
+    /** Sets the function that answers other nodes' questions about usage, on a background thread. */
+    public void onUsage(Function<UsageRequest, Reply> handler) {
+        usageHandler = handler;
+    }
+
+    /** Sends a request to all other nodes. Each call ends within the timeout. */
+    public Broadcast<Reply> askOthers(NodeRequest request, long timeoutMillis) {
+        return Broadcast.send(
+                context.otherNodes(),
+                node -> context.environment().orTimeout(calls.call(node, request), timeoutMillis));
     }
 
     @Override
@@ -83,6 +103,13 @@ public final class NodeRequests implements NodeCalls.Handler {
                     }
                 }
                 yield CompletableFuture.completedFuture(Reply.OK);
+            }
+            case USAGE -> {
+                Function<UsageRequest, Reply> handler = usageHandler;
+                yield handler == null
+                        ? CompletableFuture.completedFuture(Reply.NIL)
+                        : CompletableFuture.supplyAsync(
+                                () -> handler.apply(request.getUsage()), context.environment()::runInBackground);
             }
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of node request");
         };

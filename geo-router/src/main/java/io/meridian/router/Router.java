@@ -269,6 +269,14 @@ public final class Router {
         return nodeRequests;
     }
 
+    public Metering metering() {
+        return metering;
+    }
+
+    public NodeTraffic nodeTraffic() {
+        return traffic;
+    }
+
     /** Sends a final usage report when the node stops. */
     public void reportUsage() {
         metering.reportAll();

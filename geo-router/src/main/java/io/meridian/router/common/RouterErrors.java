@@ -85,6 +85,12 @@ public final class RouterErrors {
         return new Reply.Failure("ERR max daily request limit exceeded. Limit: " + limit + ", Usage: " + used);
     }
 
+    /** The error for a command beyond the rate that is left to a database whose cost has reached its budget. */
+    public static Reply.Failure budgetExceeded(int commandsPerSecond) {
+        return FailureKind.BUSY.failure("this database has used up its monthly budget, and is limited to "
+                + commandsPerSecond + " commands per second until the budget is raised; the command was not run");
+    }
+
     /**
      * The error from a leader that rejects writes until an operator fixes something. MISCONF is Redis' code for that.
      */

@@ -145,6 +145,7 @@ public final class ClientQuota {
     private boolean isBeforeSlot(DatabaseQuota limits) {
         long now = context.nanos();
         if (!hasSlot) {
+            limits.checkThrottle(now);
             limits.checkDailyLimit();
             long waitNanos = limits.reserve(now);
             if (waitNanos == DatabaseQuota.REJECTED) {

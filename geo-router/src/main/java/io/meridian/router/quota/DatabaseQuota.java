@@ -22,7 +22,13 @@ public final class DatabaseQuota {
     /** One second's commands may run without delay, and another second's may wait. */
     private static final RateLimiter LIMITER = new RateLimiter(SECOND_NANOS, 2 * SECOND_NANOS);
 
+    /** Beyond its budget a database waits for nothing: a delay would not tell its clients what is wrong. */
+    private static final RateLimiter THROTTLE = new RateLimiter(SECOND_NANOS, SECOND_NANOS);
+
     private volatile Limits limits;
+    // The commands per second of a database that has used up its monthly budget; otherwise 0.
+    private volatile int throttledRate;
+    private final AtomicLong throttledArrivalNanos;
     // The state of the {@link RateLimiter}: when the next command would arrive if all arrived evenly at the maximum
     // rate.
     private final AtomicLong theoreticalArrivalNanos;
@@ -52,6 +58,28 @@ public final class DatabaseQuota {
     DatabaseQuota(long nowNanos) {
         this.limits = Limits.of(Quota.NONE);
         this.theoreticalArrivalNanos = new AtomicLong(nowNanos);
+        this.throttledArrivalNanos = new AtomicLong(nowNanos);
+    }
+
+    /** @param commandsPerSecond 0 to lift the throttle */
+    void throttle(int commandsPerSecond) {
+        throttledRate = commandsPerSecond;
+    }
+
+    /** Counts a command towards the throttle, if there is one; throws if it exceeds the rate. */
+    void checkThrottle(long nowNanos) {
+        int rate = throttledRate;
+        while (rate > 0) {
+            long arrival = throttledArrivalNanos.get();
+            long next = THROTTLE.charge(arrival, nowNanos, SECOND_NANOS / rate);
+            if (THROTTLE.isOverdrawn(next, nowNanos)) {
+                refused();
+                throw new CommandException(RouterErrors.budgetExceeded(rate));
+            }
+            if (throttledArrivalNanos.compareAndSet(arrival, next)) {
+                return;
+            }
+        }
     }
 
     /** Applies a database's limits from the next command on. A lower connection limit closes no connection. */
@@ -62,7 +90,10 @@ public final class DatabaseQuota {
     /** Whether commands must be checked, because their number or size is limited. */
     boolean isLimited() {
         Limits now = limits;
-        return now.nanosPerCommand > 0 || now.dailyMax < Long.MAX_VALUE || now.requestBytesMax < Long.MAX_VALUE;
+        return now.nanosPerCommand > 0
+                || now.dailyMax < Long.MAX_VALUE
+                || now.requestBytesMax < Long.MAX_VALUE
+                || throttledRate > 0;
     }
 
     /** Whether there is a daily command limit. */

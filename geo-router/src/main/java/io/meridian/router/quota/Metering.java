@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.database.UsageByDay.Amounts;
@@ -25,9 +26,14 @@ import io.meridian.router.route.RemoteReplica;
 import io.meridian.router.route.RoutedLayout;
 import io.meridian.router.stats.NodeTraffic;
 import io.meridian.router.stats.Traffic;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +53,9 @@ public final class Metering {
     /** The interval for a database with a daily limit, which other nodes enforce from these reports. */
     static final long LIMITED_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** For how many removed databases the unreported usage is kept. */
+    private static final int REMOVED_MAX = 4_096;
+
     private final NodeContext context;
     private final Layouts layouts;
     private final Peers peers;
@@ -58,6 +67,8 @@ public final class Metering {
     private final Spec command;
     // The active databases that have had a client.
     private final Map<Integer, Meter> meters = new ConcurrentHashMap<>();
+    // The totals of databases that were removed before their last report, oldest first. Guarded by its monitor.
+    private final SequencedMap<Integer, Amounts> removed = new LinkedHashMap<>();
     private int sequence;
 
     /** @param processId unique across nodes and restarts */
@@ -91,8 +102,39 @@ public final class Metering {
     /** Whether a database's group is not yet known to have all of its usage on this node. Takes no meter's lock. */
     public boolean isPending(int database) {
         Meter meter = meters.get(database);
+        // A group below feature level 3 never records the scripts.
         return meter != null
-                && !amounts(traffic.of(database)).since(meter.reported).equals(Amounts.NOTHING);
+                && !amounts(traffic.of(database))
+                        .since(meter.reported)
+                        .withScripts(0)
+                        .equals(Amounts.NOTHING);
+    }
+
+    /** The id under which groups record this process's reports. */
+    public long processId() {
+        return processId;
+    }
+
+    /** A database's usage on this node since it started. For a removed one it is known only if some is unreported. */
+    public Amounts total(int database) {
+        // In this order, because the traffic is forgotten after it was saved.
+        Amounts current = amounts(traffic.of(database));
+        synchronized (removed) {
+            return removed.getOrDefault(database, current);
+        }
+    }
+
+    /** Saves a removed database's total for its last statement. Call before its traffic is forgotten. */
+    public void removed(int database) {
+        if (isPending(database)) {
+            Amounts total = amounts(traffic.of(database));
+            synchronized (removed) {
+                removed.putIfAbsent(database, total);
+                if (removed.size() > REMOVED_MAX) {
+                    removed.pollFirstEntry();
+                }
+            }
+        }
     }
 
     /** Drops the meter of a database that is no longer active. */
@@ -115,7 +157,7 @@ public final class Metering {
     }
 
     private Args line(Amounts total, long day) {
-        return Args.of(
+        List<String> words = new ArrayList<>(List.of(
                 "MERIDIAN",
                 "USED",
                 context.self(),
@@ -125,7 +167,11 @@ public final class Metering {
                 Long.toString(total.others()),
                 Long.toString(total.receivedBytes()),
                 Long.toString(total.sentBytes()),
-                Long.toString(day));
+                Long.toString(day)));
+        if (total.scripts() > 0) {
+            words.add(Long.toString(total.scripts()));
+        }
+        return Args.of(words.toArray(String[]::new));
     }
 
     /** Call about once a second. */
@@ -180,7 +226,8 @@ public final class Metering {
             if (route.isEmpty()) {
                 return false;
             }
-            Amounts total = amounts(traffic.of(database));
+            Amounts all = amounts(traffic.of(database));
+            Amounts total = route.get().view().featureLevel() >= FeatureLevels.LEVEL_3 ? all : all.withScripts(0);
             if (!readRecorded(route.get())) {
                 // Other nodes still serve this node's clients, so their usage counts and the day must roll over.
                 long day = UsageByDay.dayOf(context.host().epochMicros() / 1_000);
@@ -232,7 +279,12 @@ public final class Metering {
 
     private static Amounts amounts(Traffic.Sum sum) {
         return new Amounts(
-                sum.readCommands(), sum.writeCommands(), sum.otherCommands(), sum.readBytes(), sum.writtenBytes());
+                sum.readCommands(),
+                sum.writeCommands(),
+                sum.otherCommands(),
+                sum.readBytes(),
+                sum.writtenBytes(),
+                sum.scriptCommands());
     }
 
     private static final class Report extends InternalBatch {
@@ -242,7 +294,7 @@ public final class Metering {
 
         @Override
         public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
-            if (!replies[0].equals(Reply.OK) && !replies[0].equals(Errors.KEYS_MOVING)) {
+            if (!Set.of(Reply.OK, Errors.KEYS_MOVING, Errors.DATABASE_DELETED).contains(replies[0])) {
                 LOG.warn("{} rejected this node's usage report: {}", node(), replies[0]);
             }
         }

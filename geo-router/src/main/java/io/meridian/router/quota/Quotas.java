@@ -16,6 +16,8 @@ public final class Quotas {
     private final Map<Integer, DatabaseQuota> byDatabase = new ConcurrentHashMap<>();
     // The refusals of quotas that were released, so that the metric never decreases.
     private final Map<Integer, Long> earlierRefusals = new ConcurrentHashMap<>();
+    // The commands per second of the databases that have used up their monthly budgets, active or not.
+    private final Map<Integer, Integer> throttles = new ConcurrentHashMap<>();
     private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
     public Quotas(NodeContext context, Catalog catalog, TimeBudgets timeBudgets) {
@@ -47,7 +49,14 @@ public final class Quotas {
 
     private DatabaseQuota updated(int database, DatabaseQuota quota) {
         catalog.find(database).ifPresent(quota::update);
+        quota.throttle(throttles.getOrDefault(database, 0));
         return quota;
+    }
+
+    /** Limits a database that has used up its monthly budget to this many commands per second; 0 lifts the limit. */
+    public void throttle(int database, int commandsPerSecond) {
+        throttles.compute(database, (_, _) -> commandsPerSecond == 0 ? null : commandsPerSecond);
+        update(database);
     }
 
     /** Drops the quota of a database that is no longer active. */

@@ -61,9 +61,10 @@ public final class CommandRecorder {
                 .orElse(null);
     }
 
-    /** Wraps the sink of a command that is about to run, if the audit log or a trace needs its reply. */
+    /** Wraps the sink of a command that is about to run, if the audit log, a trace or a sample needs its reply. */
     public ReplySink observed(Spec command, Args line, ReplySink sink) {
-        ReplySink audited = command.has(Flag.AUDITED) ? audit().recording(command, line, sink) : sink;
+        ReplySink timed = quota.traffic().activity().timed(command, sink, context.environment());
+        ReplySink audited = command.has(Flag.AUDITED) ? audit().recording(command, line, timed) : timed;
         return traces == null ? audited : traces.sampling(command, audited);
     }
 

@@ -22,6 +22,11 @@ public final class LoopTraffic {
         return traffic == null ? Traffic.Sum.NOTHING : traffic.sum();
     }
 
+    ActivityCounts drain(int database) {
+        Traffic traffic = byDatabase.get(database);
+        return traffic == null ? ActivityCounts.NONE : traffic.drain();
+    }
+
     /** Removes the counters of a database without clients, and returns their values. */
     Traffic.Sum remove(int database) {
         Traffic traffic = byDatabase.remove(database);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The traffic of this node's clients since it started, over all event loops. An idle database keeps only its totals.
@@ -15,6 +16,8 @@ public final class NodeTraffic {
     // The totals at the time of each database's last release, and their sum, which includes removed databases.
     private final Map<Integer, Traffic.Sum> released = new HashMap<>();
     private Traffic.Sum allReleased = Traffic.Sum.NOTHING;
+    // The activity of released databases that has not been drained yet.
+    private final Map<Integer, ActivityCounts> undrained = new HashMap<>();
 
     /** Creates the counters of an event loop. */
     public synchronized LoopTraffic newLoop() {
@@ -41,8 +44,26 @@ public final class NodeTraffic {
         return released.getOrDefault(database, Traffic.Sum.NOTHING);
     }
 
+    /** A database's activity since the last call. */
+    public synchronized ActivityCounts drain(int database) {
+        ActivityCounts sum = Objects.requireNonNullElse(undrained.remove(database), ActivityCounts.NONE);
+        for (LoopTraffic loop : loops) {
+            sum = sum.plus(loop.drain(database));
+        }
+        return sum;
+    }
+
+    /** The databases that were released with activity left to drain. */
+    public synchronized List<Integer> releasedUndrained() {
+        return List.copyOf(undrained.keySet());
+    }
+
     /** Replaces the counters of a database that has no clients by their totals. */
     public synchronized void release(int database) {
+        ActivityCounts left = drain(database);
+        if (!left.isEmpty()) {
+            undrained.put(database, left);
+        }
         Traffic.Sum sum =
                 loops.stream().map(loop -> loop.remove(database)).reduce(Traffic.Sum.NOTHING, Traffic.Sum::plus);
         if (!sum.equals(Traffic.Sum.NOTHING)) {
@@ -54,5 +75,6 @@ public final class NodeTraffic {
     /** Forgets the totals of a database that was removed. */
     public synchronized void forget(int database) {
         released.remove(database);
+        undrained.remove(database);
     }
 }

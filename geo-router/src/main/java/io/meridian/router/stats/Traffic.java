@@ -2,6 +2,9 @@
 package io.meridian.router.stats;
 
 import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Family;
+import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.Spec;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +24,10 @@ public final class Traffic {
     private final AtomicLong readCommands = new AtomicLong();
     private final AtomicLong writeCommands = new AtomicLong();
     private final AtomicLong otherCommands = new AtomicLong();
+    private final AtomicLong scriptCommands = new AtomicLong();
+    private final Activity activity = new Activity();
+    // The sum at the last drain.
+    private Sum drained = Sum.NOTHING;
 
     /** Counts one socket read. */
     public void read(int bytes) {
@@ -42,6 +49,27 @@ public final class Traffic {
                     case Command.Local _ -> otherCommands;
                 },
                 1);
+        Spec spec = command.spec();
+        if (spec.family() == Family.SCRIPTING && spec.has(Flag.RUNS_COMMANDS)) {
+            add(scriptCommands, 1);
+        }
+        activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
+    }
+
+    public Activity activity() {
+        return activity;
+    }
+
+    /** The activity since the last call; for one thread at a time. */
+    ActivityCounts drain() {
+        Sum now = sum();
+        ActivityCounts.Builder counts = new ActivityCounts.Builder()
+                .add(ActivityCounts.READS, now.readCommands - drained.readCommands)
+                .add(ActivityCounts.WRITES, now.writeCommands - drained.writeCommands)
+                .add(ActivityCounts.OTHERS, now.otherCommands - drained.otherCommands);
+        drained = now;
+        activity.drainTo(counts);
+        return counts.build();
     }
 
     private static void add(AtomicLong count, long delta) {
@@ -57,7 +85,8 @@ public final class Traffic {
                 writes.getAcquire(),
                 readCommands.getAcquire(),
                 writeCommands.getAcquire(),
-                otherCommands.getAcquire());
+                otherCommands.getAcquire(),
+                scriptCommands.getAcquire());
     }
 
     /**
@@ -65,6 +94,7 @@ public final class Traffic {
      *
      * @param reads the number of socket reads
      * @param writes the number of socket writes
+     * @param scriptCommands the read and write commands that run a script or function
      */
     public record Sum(
             long readBytes,
@@ -73,8 +103,9 @@ public final class Traffic {
             long writes,
             long readCommands,
             long writeCommands,
-            long otherCommands) {
-        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0);
+            long otherCommands,
+            long scriptCommands) {
+        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0, 0);
 
         public Sum plus(Sum other) {
             return new Sum(
@@ -84,7 +115,8 @@ public final class Traffic {
                     writes + other.writes,
                     readCommands + other.readCommands,
                     writeCommands + other.writeCommands,
-                    otherCommands + other.otherCommands);
+                    otherCommands + other.otherCommands,
+                    scriptCommands + other.scriptCommands);
         }
     }
 }

@@ -10,6 +10,8 @@ import io.meridian.router.Router;
 import io.meridian.router.RouterSession;
 import io.meridian.router.Routers;
 import io.meridian.router.common.Frontend;
+import io.meridian.router.common.RouterErrors;
+import io.meridian.router.stats.ActivityCounts;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.ManualTime;
 import io.meridian.router.testing.SilentConnection;
@@ -85,6 +87,58 @@ final class MeteringTest {
         restarted.runFor(60);
 
         assertThat(restarted.usage()).containsExactly(Reply.Int.of(4), Reply.Int.of(2));
+    }
+
+    @Test
+    void scriptsAreCountedAmongTheWrites() {
+        Client client = new Client();
+        client.run("EVAL 'return 1' 0");
+        client.run("SCRIPT LOAD 'return 2'");
+
+        client.runFor(60);
+
+        Reply.Pairs today = (Reply.Pairs)
+                ((Reply.Array) client.run("MERIDIAN USAGE")).items().getFirst();
+        assertThat(today.items()).endsWith(Reply.Bulk.of("scripts"), Reply.Int.of(1));
+        assertThat(client.usage()).containsExactly(Reply.Int.of(0), Reply.Int.of(2));
+    }
+
+    @Test
+    void aThrottledDatabaseIsRefusedBeyondItsRateUntilTheThrottleIsLifted() {
+        Client client = new Client();
+        client.router.quotas().throttle(0, 2);
+
+        List<Reply> replies = List.of(client.run("GET k"), client.run("GET k"), client.run("GET k"));
+
+        assertThat(replies).containsExactly(Reply.NIL, Reply.NIL, RouterErrors.budgetExceeded(2));
+        assertThat(client.run("PING")).isNotInstanceOf(Reply.Failure.class);
+        time.pass(500);
+        assertThat(client.run("GET k")).isEqualTo(Reply.NIL);
+        assertThat(client.run("GET k")).isEqualTo(RouterErrors.budgetExceeded(2));
+        client.router.quotas().throttle(0, 0);
+        assertThat(client.run("GET k")).isEqualTo(Reply.NIL);
+        assertThat(client.router.metering().total(0).reads()).isEqualTo(4);
+    }
+
+    @Test
+    void callsAreCountedExactlyAndLatenciesAreSampled() {
+        Client client = new Client();
+        for (int i = 0; i < 5_000; i++) {
+            client.run("GET k");
+        }
+        client.run("SET k v");
+
+        ActivityCounts counts = client.router.nodeTraffic().drain(0);
+
+        int get = client.router.commands().named("GET").orElseThrow().spec().id();
+        assertThat(counts.at(ActivityCounts.READS)).isEqualTo(5_000);
+        assertThat(counts.at(ActivityCounts.COMMANDS + get)).isEqualTo(5_000);
+        assertThat(counts.at(ActivityCounts.READ_BUCKETS)).isBetween(5_000L - 63, 5_000L);
+        assertThat(counts.at(ActivityCounts.WRITE_BUCKETS)).isEqualTo(1);
+        client.run("GET k");
+        assertThat(client.router.nodeTraffic().drain(0).at(ActivityCounts.READ_BUCKETS))
+                .isEqualTo(1);
+        assertThat(client.router.nodeTraffic().drain(0).isEmpty()).isTrue();
     }
 
     @Test

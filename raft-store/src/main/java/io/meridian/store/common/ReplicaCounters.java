@@ -22,31 +22,28 @@ public final class ReplicaCounters {
     public final LongAdder commitPushes = new LongAdder();
     public final AtomicBoolean hasSnapshotFailed = new AtomicBoolean();
     private final UnsavedChanges unsavedChanges = new UnsavedChanges();
-    private final LongAdder hits = new LongAdder();
-    private final LongAdder misses = new LongAdder();
+    private final KeyLookups lookups = new KeyLookups();
     private final Histogram batchCommands = new Histogram();
     private final Histogram commitMicros = new Histogram();
     private final Histogram syncMicros = new Histogram();
 
     /** Counts the keys that a query has looked up. */
     public void countLookups(NumberedView view) {
-        // Most queries look up one key, which costs a single addition.
-        if (view.hits() > 0) {
-            hits.add(view.hits());
-        }
-        if (view.misses() > 0) {
-            misses.add(view.misses());
-        }
+        lookups.count(view.database(), view.hits(), view.misses());
+    }
+
+    public KeyLookups lookups() {
+        return lookups;
     }
 
     /** Key lookups by queries that found the key, excluding reads piggybacked on writes. */
     public long hits() {
-        return hits.sum();
+        return lookups.hits();
     }
 
     /** Key lookups by queries that did not find the key. */
     public long misses() {
-        return misses.sum();
+        return lookups.misses();
     }
 
     /** Entries applied, in any role. */
