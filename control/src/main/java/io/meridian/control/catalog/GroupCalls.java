@@ -56,6 +56,11 @@ public final class GroupCalls {
         return reader.topology();
     }
 
+    /** The current day by the cluster's agreed wall clock, counted from 1970-01-01 in UTC. */
+    long today() {
+        return TimeUnit.MICROSECONDS.toDays(router.host().epochMicros());
+    }
+
     /** The name of the metadata group. */
     public String metadataGroup() {
         return topology().metadataGroup().id().toString();

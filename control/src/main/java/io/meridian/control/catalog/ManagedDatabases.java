@@ -185,7 +185,7 @@ public final class ManagedDatabases {
         int id = beginChange(uuid, down);
         DatabaseRecord updated = store.computeAfterSync(batch -> {
             DatabaseRecord before = readActive(batch, id, uuid);
-            DatabaseRecord after = change.apply(before);
+            DatabaseRecord after = FormerOwners.recorded(before, change.apply(before), groups.today());
             alsoDo.accept(batch);
             if (after.equals(before)) {
                 return before;

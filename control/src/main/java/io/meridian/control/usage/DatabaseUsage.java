@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.usage;
+
+import io.meridian.control.catalog.FormerOwners;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.database.UsageByDay;
+import io.meridian.engine.usage.GroupUsage;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.NodeUsage;
+import io.meridian.router.route.FeedWire;
+import java.math.BigInteger;
+import java.time.YearMonth;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+/** A database's usage by day, and its current size, over all groups of its layout. Immutable. */
+public final class DatabaseUsage {
+    private final State state;
+    private final UsageByDay traffic;
+    private final List<GroupUsage> parts;
+
+    /** Whether the figures can be trusted. */
+    enum State {
+        COMPLETE,
+        /** A group has dropped the database. */
+        CLOSED,
+        /** The groups disagree with this node about which of them serve the keys. */
+        DISPUTED
+    }
+
+    /** @param traffic from the main group */
+    DatabaseUsage(State state, UsageByDay traffic, List<GroupUsage> parts) {
+        this.state = state;
+        this.traffic = traffic;
+        this.parts = List.copyOf(parts);
+    }
+
+    State state() {
+        return state;
+    }
+
+    public long keys() {
+        return parts.stream().mapToLong(GroupUsage::keys).sum();
+    }
+
+    public long bytes() {
+        return parts.stream().mapToLong(GroupUsage::bytes).sum();
+    }
+
+    public UsageTotals on(long day) {
+        BigInteger byteSeconds = BigInteger.ZERO;
+        for (GroupUsage part : parts) {
+            int row = part.byteSeconds().rowOf(day);
+            if (row >= 0) {
+                byteSeconds =
+                        byteSeconds.add(BigInteger.valueOf(part.byteSeconds().value(row, 0)));
+            }
+        }
+        return new UsageTotals(traffic.on(day), byteSeconds);
+    }
+
+    public UsageTotals in(YearMonth month) {
+        return LongStream.rangeClosed(Months.firstDay(month), Months.lastDay(month))
+                .mapToObj(this::on)
+                .reduce(UsageTotals.NOTHING, UsageTotals::plus);
+    }
+
+    /** The month's usage by the owner to whom each day is billed. */
+    Map<String, UsageTotals> byOwner(DatabaseRecord record, YearMonth month) {
+        Map<String, UsageTotals> shares = new TreeMap<>();
+        long createdDay = UsageByDay.dayOf(record.getCreatedMillis());
+        for (long day = Months.firstDay(month); day <= Months.lastDay(month); day++) {
+            UsageTotals used = on(day);
+            if (day >= createdDay || !used.equals(UsageTotals.NOTHING)) {
+                shares.merge(FormerOwners.ownerOn(record, day), used, UsageTotals::plus);
+            }
+        }
+        return shares;
+    }
+
+    /**
+     * A copy that also has what some nodes have not reported yet, as their next reports would add it.
+     *
+     * @param nodes their answers by name, which must be newer than this reading: a node may have restarted
+     */
+    DatabaseUsage withUnreported(Map<String, NodeUsage> nodes, long today) {
+        UsageByDay all = traffic.copy();
+        nodes.forEach((node, answer) ->
+                all.report(Bytes.of(node), answer.getProcessId(), FeedWire.amounts(answer.getTotal()), today));
+        return new DatabaseUsage(state, all, parts);
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.usage;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.YearMonth;
+
+/**
+ * A price list. Requests are read and write commands; bandwidth is the bytes in both directions.
+ *
+ * @param currency an ISO 4217 code; it is only a label
+ */
+public record Prices(String currency, BigDecimal per100kRequests, BigDecimal perGibBandwidth, BigDecimal perGibMonth) {
+    /** Each cost is rounded once, to this many decimals; sums of costs are exact. */
+    public static final int DECIMALS = 6;
+
+    private static final BigDecimal REQUESTS_UNIT = BigDecimal.valueOf(100_000);
+    private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
+
+    /** An amount of money, by what it is charged for. */
+    public record Cost(BigDecimal requests, BigDecimal bandwidth, BigDecimal storage) {
+        private static final BigDecimal NONE = BigDecimal.valueOf(0, DECIMALS);
+
+        public static final Cost ZERO = new Cost(NONE, NONE, NONE);
+
+        public BigDecimal total() {
+            return requests.add(bandwidth).add(storage);
+        }
+
+        public Cost plus(Cost other) {
+            return new Cost(requests.add(other.requests), bandwidth.add(other.bandwidth), storage.add(other.storage));
+        }
+    }
+
+    /** The cost of usage in a month, whose length defines a GiB-month. */
+    public Cost costOf(UsageTotals usage, YearMonth month) {
+        return new Cost(
+                cost(BigDecimal.valueOf(usage.traffic().commands()), per100kRequests, REQUESTS_UNIT),
+                cost(BigDecimal.valueOf(usage.traffic().bandwidthBytes()), perGibBandwidth, GIB),
+                cost(
+                        new BigDecimal(usage.byteSeconds()),
+                        perGibMonth,
+                        GIB.multiply(BigDecimal.valueOf(Months.seconds(month)))));
+    }
+
+    private static BigDecimal cost(BigDecimal quantity, BigDecimal price, BigDecimal unit) {
+        return quantity.multiply(price).divide(unit, DECIMALS, RoundingMode.HALF_EVEN);
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.usage;
+
+import io.meridian.engine.database.UsageByDay.Amounts;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.time.YearMonth;
+
+/** A database's usage over some days. */
+public record UsageTotals(Amounts traffic, BigInteger byteSeconds) {
+    public static final UsageTotals NOTHING = new UsageTotals(Amounts.NOTHING, BigInteger.ZERO);
+
+    private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
+    private static final int BYTE_HOUR_DECIMALS = 3;
+
+    public UsageTotals plus(UsageTotals other) {
+        return new UsageTotals(traffic.plus(other.traffic), byteSeconds.add(other.byteSeconds));
+    }
+
+    /** Rounded for display; costs are computed from the byte-seconds. */
+    public BigDecimal byteHours() {
+        return new BigDecimal(byteSeconds).divide(HOUR_SECONDS, BYTE_HOUR_DECIMALS, RoundingMode.HALF_EVEN);
+    }
+
+    /** The constant size that would use as many byte-seconds in a whole month. */
+    public long byteMonths(YearMonth month) {
+        return byteSeconds
+                .divide(BigInteger.valueOf(Months.seconds(month)))
+                .min(BigInteger.valueOf(Long.MAX_VALUE))
+                .longValueExact();
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.engine.database.DayTable;
+import io.meridian.engine.database.UsageByDay.Amounts;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.YearMonth;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PricesTest {
+    private static final long GIB = 1L << 30;
+    private static final YearMonth FEBRUARY = YearMonth.of(2027, 2);
+    private static final Prices PRICES =
+            new Prices("EUR", new BigDecimal("0.2"), new BigDecimal("0.03"), new BigDecimal("0.25"));
+
+    @Test
+    void costsAreExactDecimals() {
+        UsageTotals usage = new UsageTotals(
+                new Amounts(100_000, 50_001, 999, GIB, 2 * GIB, 7), BigInteger.valueOf(4 * GIB * 14 * 86_400));
+
+        Prices.Cost cost = PRICES.costOf(usage, FEBRUARY);
+
+        assertThat(Stream.of(cost.requests(), cost.bandwidth(), cost.storage(), cost.total())
+                        .map(BigDecimal::toPlainString))
+                .containsExactly("0.300002", "0.090000", "0.500000", "0.890002");
+        assertThat(usage.byteMonths(FEBRUARY)).isEqualTo(2 * GIB);
+    }
+
+    @Test
+    void hugeUsageDoesNotWrapAround() {
+        long max = Long.MAX_VALUE;
+        UsageTotals day = new UsageTotals(new Amounts(max, max, 0, max, max, 0), BigInteger.valueOf(max));
+
+        assertThat(PRICES.costOf(day.plus(day), FEBRUARY).total())
+                .isGreaterThan(PRICES.costOf(day, FEBRUARY).total());
+    }
+
+    @Test
+    void everyDayOfTheKeptMonthsFitsIntoTheHistory() {
+        for (long today = 20_000; today < 20_000 + 4 * 366; today++) {
+            assertThat(today - Months.firstDay(Months.firstKept(today))).isLessThan(DayTable.DAYS_MAX);
+        }
+        long today = Months.lastDay(FEBRUARY);
+        Months.requireKept(YearMonth.of(2026, 12), today);
+        assertThatThrownBy(() -> Months.requireKept(YearMonth.of(2026, 11), today))
+                .hasMessageContaining("from 2026-12 to 2027-02");
+        assertThatThrownBy(() -> Months.requireKept(YearMonth.of(2027, 3), today))
+                .isInstanceOf(CatalogException.class);
+    }
+}

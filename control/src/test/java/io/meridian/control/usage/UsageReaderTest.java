@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.control.usage.DatabaseUsage.State;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.database.DayTable;
+import io.meridian.engine.database.UsageByDay;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.KeyOwnership.Stage;
+import io.meridian.engine.placement.Layout;
+import io.meridian.engine.usage.GroupUsage;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Groups are read one after another, so a move may fall between two answers. */
+class UsageReaderTest {
+    private static final Layout FIRST = Layout.first("us/0");
+    private static final Layout SPLIT = FIRST.moved(Bytes.of("eu:"), "eu/0");
+    private static final Layout JOINED = SPLIT.moved(Bytes.EMPTY, "eu/0");
+
+    private static GroupUsage part(boolean isOpen, Optional<KeyOwnership> ownership) {
+        return new GroupUsage(
+                isOpen, ownership, 1, 10, UsageByDay.NONE, DayTable.empty(1).plus(5, 100));
+    }
+
+    private static GroupUsage serving(String group, Layout layout) {
+        return part(true, Optional.of(new KeyOwnership(group, layout, layout, Stage.SETTLED, 1, 0)));
+    }
+
+    private static State stateOf(Layout layout, GroupUsage us, GroupUsage eu) {
+        return UsageReader.combine(layout, Map.of("us/0", us, "eu/0", eu)).state();
+    }
+
+    @Test
+    void theGroupsOfASplitDatabaseAreAddedUp() {
+        DatabaseUsage usage =
+                UsageReader.combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT), "eu/0", serving("eu/0", SPLIT)));
+
+        assertThat(usage.state()).isEqualTo(State.COMPLETE);
+        assertThat(usage.on(5).byteSeconds()).isEqualTo(200);
+        assertThat(usage.bytes()).isEqualTo(20);
+    }
+
+    @Test
+    void answersThatCouldCountTwiceOrMissAPartAreDisputed() {
+        assertThat(stateOf(SPLIT, serving("us/0", SPLIT), serving("eu/0", JOINED)))
+                .isEqualTo(State.DISPUTED);
+        assertThat(stateOf(SPLIT, serving("us/0", SPLIT), serving("eu/0", FIRST)))
+                .isEqualTo(State.DISPUTED);
+        assertThat(stateOf(SPLIT, serving("us/0", SPLIT), part(true, Optional.empty())))
+                .isEqualTo(State.DISPUTED);
+        assertThat(UsageReader.combine(FIRST, Map.of("us/0", serving("us/0", SPLIT)))
+                        .state())
+                .isEqualTo(State.DISPUTED);
+        assertThat(UsageReader.combine(SPLIT, Map.of("us/0", serving("us/0", SPLIT)))
+                        .state())
+                .isEqualTo(State.DISPUTED);
+    }
+
+    @Test
+    void aDroppedPartClosesTheDatabase() {
+        assertThat(stateOf(SPLIT, serving("us/0", SPLIT), part(false, Optional.empty())))
+                .isEqualTo(State.CLOSED);
+    }
+}
