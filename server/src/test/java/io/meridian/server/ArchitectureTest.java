@@ -41,7 +41,7 @@ final class ArchitectureTest {
             lua.library.binary lua.library
 
             engine engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
-            engine.database engine.placement engine.script engine.keyspace engine.option engine.command
+            engine.database engine.placement engine.usage engine.script engine.keyspace engine.option engine.command
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
@@ -67,12 +67,12 @@ final class ArchitectureTest {
 
             rest.message rest.signature rest.parse rest.transport rest.events rest
 
-            control.common control.operation control.doctor control.catalog
+            control.common control.operation control.doctor control.catalog control.usage
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup
 
             management.json management.identity management.audit management.api management.account management.plan
-            management.region management.redis management
+            management.region management.redis management.usage management
 
             server.config server.log server.tls server.metrics server.trace server.audit server.admin server.info
             server.node server.cli server.demo server

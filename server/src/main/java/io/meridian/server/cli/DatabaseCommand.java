@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code meridian database ...}. */
 @Command(
         name = "database",
-        description = "Creates, lists, shows, updates or deletes databases.",
+        description = "Creates, lists, shows, updates or deletes databases, or reports their usage.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -31,6 +31,8 @@ import picocli.CommandLine.Spec;
             DatabaseCommand.Update.class,
             DatabaseCommand.RotateTokens.class,
             DatabaseCommand.Delete.class,
+            UsageReports.OfDatabase.class,
+            UsageReports.OfOwner.class,
         })
 public final class DatabaseCommand implements Runnable {
     private static final String DATABASE = "/v2/redis/database";

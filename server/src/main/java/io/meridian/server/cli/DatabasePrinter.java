@@ -26,6 +26,11 @@ final class DatabasePrinter {
                     state(database),
                     text(database, "customer_id")));
         }
+        columns(rows, out);
+    }
+
+    /** Aligns rows of printable text. */
+    static void columns(List<List<String>> rows, PrintWriter out) {
         int[] widths = new int[rows.getFirst().size()];
         rows.forEach(row ->
                 Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));

@@ -44,6 +44,7 @@ public record NodeConfig(
         AccessSettings access,
         CatalogSettings catalog,
         ManagementSettings management,
+        BillingSettings billing,
         PlacementSettings placement,
         Optional<BackupSettings> backup,
         AdminSettings admin,

@@ -426,6 +426,7 @@ final class NodeConfigBuilder {
                 AccessSettings.of(values),
                 CatalogSettings.of(values, folder, this::report),
                 ManagementSettings.of(values, tokens::ofAccount),
+                BillingSettings.of(values),
                 PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),

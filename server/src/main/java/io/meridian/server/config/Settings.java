@@ -421,6 +421,7 @@ final class Settings {
                     DatabaseSettings.ALL,
                     CatalogSettings.ALL,
                     ManagementSettings.ALL,
+                    BillingSettings.ALL,
                     PlacementSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(

@@ -9,6 +9,8 @@ import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.region.Addresses;
+import io.meridian.management.usage.BillingEndpoints;
+import io.meridian.management.usage.StatisticsEndpoints;
 import io.meridian.metadata.HostPort;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.listener.ClientTls;
@@ -75,6 +77,9 @@ final class ConsoleListener implements AutoCloseable {
                         audit));
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>();
+        UsageParts usage = serving.usage();
+        endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
+        endpoints.addAll(new BillingEndpoints(api.lookup(), usage.reader(), usage.statements(), usage.prices()).all());
         this.listener =
                 HttpListener.start(address.host(), address.port(), api.routes(endpoints, Version.text()), options());
     }

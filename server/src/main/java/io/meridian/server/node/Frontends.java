@@ -59,12 +59,12 @@ record Frontends(
                 address);
     }
 
-    RestServer restServer(InetSocketAddress address) throws IOException {
+    RestServer restServer(InetSocketAddress address, Routes routes) throws IOException {
         return new RestServer(
                 router,
                 restLimits(),
                 this::answerHealth,
-                Routes.NONE,
+                routes,
                 Frontends::respBytes,
                 shared.loops().group(),
                 shared.loops().channelType(),

@@ -101,6 +101,7 @@ public final class Serving implements AutoCloseable {
     private final Health health = new Health();
     private final Router router;
     private final CatalogParts catalog;
+    private final UsageParts usage;
     private final PlacementParts placement;
     private final Mover mover;
     private final RespServer resp;
@@ -219,6 +220,7 @@ public final class Serving implements AutoCloseable {
             opened((AutoCloseable) router::closeFeeds);
             this.catalog = opened(new CatalogParts(config, store, router));
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
+            this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -231,7 +233,8 @@ public final class Serving implements AutoCloseable {
             registerHealthChecks(health);
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
-            this.rest = opened(listening("listen.rest", config.listen().rest(), frontends::restServer));
+            this.rest = opened(listening(
+                    "listen.rest", config.listen().rest(), at -> frontends.restServer(at, usage.restRoutes())));
             isServing = true;
         } catch (IOException | StoreException | RuntimeException failed) {
             close();
@@ -241,6 +244,7 @@ public final class Serving implements AutoCloseable {
 
     private void tick() {
         router.tick();
+        usage.tick();
         catalog.tick();
         placement.controller().tick();
         mover.tick();
@@ -354,6 +358,10 @@ public final class Serving implements AutoCloseable {
 
     public PlacementParts placement() {
         return placement;
+    }
+
+    public UsageParts usage() {
+        return usage;
     }
 
     public CatalogParts catalog() {

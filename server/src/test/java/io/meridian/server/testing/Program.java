@@ -40,6 +40,15 @@ public record Program(Path path) {
         return new Program(found.orElseThrow());
     }
 
+    /** Returns a program that {@code build/fetch} installs below the project's target folder. */
+    public static Program requireFetched(String name, String relativePath) {
+        Path program = Path.of("..", "target").resolve(relativePath);
+        if (!Files.isExecutable(program)) {
+            skip("there is no " + program.getFileName() + " (build/fetch " + name + ")");
+        }
+        return new Program(program);
+    }
+
     /** Returns Debian's Python if it has this module. The first Python on the PATH may be a different one. */
     public static Program requirePython(String module, String from) {
         Program python = new Program(Path.of("/usr/bin/python3"));

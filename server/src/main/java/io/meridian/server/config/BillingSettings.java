@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.control.usage.Prices;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The price list, and what happens when a database has used up its budget.
+ *
+ * @param prices empty if none is set; budgets then have no effect
+ */
+public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerSecond) {
+    private static final SettingType<BigDecimal> PRICE = new SettingType<>(
+            "a price with at most " + Prices.DECIMALS + " decimals, like 0.2", BillingSettings::parsePrice, false);
+
+    private static final SettingType<String> CODE =
+            new SettingType<>("a currency code of three capital letters, like EUR", BillingSettings::parseCode, false);
+
+    static final Setting<BigDecimal> REQUESTS = Setting.optional(
+            "billing.per-100k-requests",
+            PRICE,
+            "The price of 100,000 read and write commands; see [usage.md](usage.md#prices). If any price is set, "
+                    + "statements show costs, budgets are enforced, and the other prices default to 0. Use the same prices on all nodes.");
+    static final Setting<BigDecimal> BANDWIDTH =
+            Setting.optional("billing.per-gib-bandwidth", PRICE, "The price of 1 GiB that clients send or receive.");
+    static final Setting<BigDecimal> STORAGE = Setting.optional(
+            "billing.per-gib-month",
+            PRICE,
+            "The price of storing 1 GiB for a calendar month, with any number of replicas.");
+    static final Setting<String> CURRENCY =
+            Setting.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
+    static final Setting<Integer> THROTTLE = Setting.withDefault(
+            "billing.throttled-commands-per-second",
+            SettingType.count(1, 1_000_000),
+            "10",
+            "How many commands per second this node runs for a database that has used up its monthly budget.");
+
+    /** In documentation order. */
+    static final List<Setting<?>> ALL = List.of(REQUESTS, BANDWIDTH, STORAGE, CURRENCY, THROTTLE);
+
+    static BillingSettings of(Values values) {
+        Prices prices = new Prices(
+                values.get(CURRENCY),
+                values.find(REQUESTS).orElse(BigDecimal.ZERO),
+                values.find(BANDWIDTH).orElse(BigDecimal.ZERO),
+                values.find(STORAGE).orElse(BigDecimal.ZERO));
+        boolean isPriced = Stream.of(REQUESTS, BANDWIDTH, STORAGE).anyMatch(values::has);
+        return new BillingSettings(isPriced ? Optional.of(prices) : Optional.empty(), values.get(THROTTLE));
+    }
+
+    private static BigDecimal parsePrice(String text) {
+        if (!text.matches("[0-9]{1,12}(\\.[0-9]{1," + Prices.DECIMALS + "})?")) {
+            throw new IllegalArgumentException(text);
+        }
+        return new BigDecimal(text);
+    }
+
+    private static String parseCode(String text) {
+        if (!text.matches("[A-Z]{3}")) {
+            throw new IllegalArgumentException(text);
+        }
+        return text;
+    }
+}
