@@ -64,6 +64,7 @@ final class ActiveDatabases implements Layouts.Listener {
         sessions.rules().forget(database);
         node.aclLog().forget(database);
         node.counters().forget(database);
+        node.tracking().remoteClients().forget(database);
         node.pubSub().reports().forget(database);
         node.quotas().forget(database);
         node.traffic().forget(database);
