@@ -510,7 +510,7 @@ final class NodeConfigBuilder {
                 users,
                 AccessSettings.policyOf(values, name),
                 DatabaseSettings.timeLimitsOf(values, name),
-                Optional.empty(),
+                values.find(DatabaseSettings.SLEEP_AFTER, name),
                 Optional.empty());
     }
 
