@@ -165,7 +165,7 @@ public record Endpoint(
         return Response.of(HttpResponseStatus.OK, Response.JSON, Json.write(value));
     }
 
-    private static Response array(List<?> elements) {
+    static Response array(List<?> elements) {
         if (elements.size() <= CHUNK_ELEMENTS) {
             return json(elements);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
@@ -16,6 +17,10 @@ record NodeDatabaseStates(NodeConfig config, Serving serving) implements Databas
                 .setMemoryBytes(serving.maxMemory())
                 .setConnections(serving.maxClients())
                 .setRequestBytes(config.limits().requestBytes())
+                .setSleepAfterMillis(
+                        DatabaseIds.isCreated(record.getId())
+                                ? config.catalog().sleepAfter().toMillis()
+                                : 0)
                 .build();
     }
 
@@ -29,7 +34,9 @@ record NodeDatabaseStates(NodeConfig config, Serving serving) implements Databas
 
     @Override
     public Optional<Boolean> isAsleep(DatabaseRecord record) {
-        return Optional.empty();
+        return mainGroup(record)
+                .flatMap(group -> serving.store().replica(group.toString()))
+                .map(_ -> serving.store().isAsleep(record.getId()));
     }
 
     private Optional<GroupId> mainGroup(DatabaseRecord record) {
