@@ -38,7 +38,8 @@ function learnDatabases(answer) {
   }
 }
 
-globalThis.fetch = async (input, init) => {
+/** @type {typeof fetch} */
+const meridianFetch = async (input, init) => {
   const request = new Request(input, init);
   const { origin, pathname, search } = new URL(request.url);
   const target = targets.get(origin);
@@ -57,3 +58,5 @@ globalThis.fetch = async (input, init) => {
   }
   return response;
 };
+
+Object.assign(globalThis, { fetch: meridianFetch });

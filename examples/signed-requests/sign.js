@@ -61,7 +61,7 @@ export function signRequestsTo(url, keyId, secret) {
   const { origin } = new URL(url);
   const plainFetch = globalThis.fetch;
   globalThis.fetch = async (input, options) =>
-    new URL(input instanceof Request ? input.url : input, globalThis.location?.href).origin === origin
+    new URL(input instanceof Request ? input.url : input, Reflect.get(globalThis, "location")?.href).origin === origin
       ? plainFetch(await sign(new Request(input, options), keyId, secret))
       : plainFetch(input, options);
 }
