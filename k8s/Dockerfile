@@ -17,6 +17,6 @@ USER 10001:10001
 WORKDIR /opt/meridian
 VOLUME /data
 # Redis clients, HTTP clients, other nodes, probes and metrics.
-EXPOSE 6379 8080 7400 9400
+EXPOSE 6379 8080 8000 7400 9400
 ENTRYPOINT ["/opt/meridian/bin/meridian"]
 CMD ["server", "--config", "/etc/meridian/node.yaml"]

@@ -89,9 +89,15 @@ persistence:
   accessModes: [ReadWriteOnce]
   annotations: {}
 
+# Serves the management API on port 8000, with the Service <fullname>-console. Set "management" under "config": accounts,
+# a token key, and the addresses at which clients reach the other two Services. See docs/management-api.md.
+console:
+  enabled: false
+
 service:
   resp: {type: ClusterIP, port: 6379, annotations: {}}
   rest: {type: ClusterIP, port: 80, annotations: {}}
+  console: {type: ClusterIP, port: 8000, annotations: {}}
   peers: {annotations: {}}
 
 serviceAccount:

@@ -21,13 +21,14 @@ x-node: &node
     timeout: 5s
     start_period: 5m
 
-# The Redis and HTTP ports match those of "bin/meridian demo". The third port is the admin port.
+# The Redis and HTTP ports match those of "bin/meridian demo". The third port is the admin port. The first node also
+# serves the management API.
 services:
   us-east-1:
     <<: *node
-    environment: {MERIDIAN_NODE: us-east-1}
+    environment: {MERIDIAN_NODE: us-east-1, MERIDIAN_LISTEN_CONSOLE: "0.0.0.0:8000"}
     volumes: ["us-east-1:/data", "./node.yaml:/etc/meridian/node.yaml:ro"]
-    ports: ["127.0.0.1:6379:6379", "127.0.0.1:8080:8080", "127.0.0.1:9400:9400"]
+    ports: ["127.0.0.1:6379:6379", "127.0.0.1:8080:8080", "127.0.0.1:9400:9400", "127.0.0.1:8000:8000"]
   us-east-2:
     <<: *node
     environment: {MERIDIAN_NODE: us-east-2}

@@ -13,3 +13,6 @@ databases:
   default: {id: 0, home: us-east, users: {default: {token: "demo-token"}}}
   eu-west: {id: 1, home: eu-west, users: {default: {token: "demo-token-1"}}}
   ap-south: {id: 2, home: ap-south, users: {default: {token: "demo-token-2"}}}
+management:
+  token-key: "the-token-key-of-the-demo-is-not-a-secret"
+  accounts: {demo: {key: "demo-key"}}

@@ -106,6 +106,9 @@ metadata:
 {{- end }}
 {{- $config := dict "cluster" .Values.cluster "data" "/data" "regions" $regions }}
 {{- $_ := set $config "listen" (dict "admin" "0.0.0.0:9400") }}
+{{- if .Values.console.enabled }}
+{{- $_ = set $config.listen "console" "0.0.0.0:8000" }}
+{{- end }}
 {{- $_ = set $config "timeouts" (dict "shutdown" "20s") }}
 {{- $_ = set $config "logging" (dict "format" "json") }}
 {{- if .Values.tls.enabled }}

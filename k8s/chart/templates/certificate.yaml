@@ -13,7 +13,7 @@ spec:
   usages: [digital signature, server auth, client auth]
   dnsNames:
     - "*.{{ (include "meridian.ownRegion" . | fromYaml).domain }}"
-    {{- range list "resp" "rest" }}
+    {{- range ternary (list "resp" "rest" "console") (list "resp" "rest") .Values.console.enabled }}
     - {{ $fullname }}-{{ . }}
     - {{ $fullname }}-{{ . }}.{{ $.Release.Namespace }}.svc
     - {{ $fullname }}-{{ . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}

@@ -17,6 +17,9 @@ spec:
       ports:
         - port: resp
         - port: rest
+        {{- if $.Values.console.enabled }}
+        - port: console
+        {{- end }}
     - from:
         {{- toYaml $peers | nindent 8 }}
       ports:

@@ -13,7 +13,11 @@ spec:
     - {name: peer, port: 7400, targetPort: peer}
     - {name: admin, port: 9400, targetPort: admin}
 {{- /* For the clients of this region. Any node serves any key. */}}
-{{- range $port, $protocol := dict "resp" "redis" "rest" "http" }}
+{{- $ports := dict "resp" "redis" "rest" "http" }}
+{{- if .Values.console.enabled }}
+{{- $_ := set $ports "console" "http" }}
+{{- end }}
+{{- range $port, $protocol := $ports }}
 {{- $service := get $.Values.service $port }}
 ---
 apiVersion: v1

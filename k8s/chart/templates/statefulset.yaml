@@ -61,6 +61,9 @@ spec:
           ports:
             - {name: resp, containerPort: 6379}
             - {name: rest, containerPort: 8080}
+            {{- if .Values.console.enabled }}
+            - {name: console, containerPort: 8000}
+            {{- end }}
             - {name: peer, containerPort: 7400}
             - {name: admin, containerPort: 9400}
           {{- range $probe, $path := dict "startupProbe" "/livez" "livenessProbe" "/livez" "readinessProbe" "/readyz" }}

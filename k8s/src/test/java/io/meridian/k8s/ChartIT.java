@@ -45,6 +45,24 @@ class ChartIT {
                 Chart.template("meridian-eu-west", "--values", Chart.THREE_REGIONS, "--set", "region=eu-west"));
     }
 
+    @Test
+    void theConsoleGetsAListenerAServiceAndAnIngressRule() throws Exception {
+        Manifests manifests = Chart.render("meridian", "--set", "console.enabled=true");
+
+        assertThat(manifests.nodeYaml()).contains("console: 0.0.0.0:8000");
+        assertThat(manifests.node().getPorts())
+                .anyMatch(port -> port.getName().equals("console") && port.getContainerPort() == 8000);
+        assertThat(manifests.all(Service.class))
+                .anyMatch(service -> service.getMetadata().getName().equals("meridian-console"));
+        assertThat(manifests
+                        .only(NetworkPolicy.class)
+                        .getSpec()
+                        .getIngress()
+                        .getFirst()
+                        .getPorts())
+                .anyMatch(port -> port.getPort().getStrVal().equals("console"));
+    }
+
     /** Compares objects rather than text, because Helm versions differ in blank lines. */
     private static void assertMatchesGolden(String name, Tools.Result rendered) throws IOException {
         assertThat(rendered.status()).as(rendered.output()).isZero();
