@@ -4,7 +4,7 @@ package io.meridian.server;
 import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.config.Problem;
+import io.meridian.server.config.schema.Problem;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.PrintWriter;

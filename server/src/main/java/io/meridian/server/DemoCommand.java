@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server;
 
-import io.meridian.server.config.DemoAccount;
+import io.meridian.server.cli.DemoAccount;
 import io.meridian.server.demo.DemoCheck;
 import io.meridian.server.demo.DemoCluster;
 import io.meridian.server.demo.DemoFolder;

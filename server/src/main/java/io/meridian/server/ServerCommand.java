@@ -5,7 +5,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.server.cli.ConfigOption;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.config.Problem;
+import io.meridian.server.config.schema.Problem;
 import io.meridian.server.info.Version;
 import io.meridian.server.log.Logs;
 import io.meridian.server.node.ExitCode;

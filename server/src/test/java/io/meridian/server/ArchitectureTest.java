@@ -74,8 +74,8 @@ final class ArchitectureTest {
             management.json management.identity management.audit management.api management.account management.plan
             management.region management.redis management.usage management
 
-            server.config server.log server.tls server.metrics server.trace server.audit server.admin server.info
-            server.node server.cli server.demo server
+            server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
+            server.admin server.info server.node server.cli server.demo server
             """;
 
     private static final List<String> PACKAGES = Pattern.compile("\\s+")

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.cli;
 
-import io.meridian.server.config.DemoAccount;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import io.meridian.store.files.FileErrors;

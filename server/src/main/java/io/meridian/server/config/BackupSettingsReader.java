@@ -5,6 +5,7 @@ import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.backup.BackupSettings.Bucket;
 import io.meridian.control.backup.BackupSettings.Folder;
 import io.meridian.control.backup.BackupSettings.Location;
+import io.meridian.server.config.schema.Values;
 import io.meridian.store.backup.BackupPolicy;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,6 +2,9 @@
 package io.meridian.server.config;
 
 import io.meridian.control.usage.Prices;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,9 @@
 package io.meridian.server.config;
 
 import io.meridian.metadata.AccessToken;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;

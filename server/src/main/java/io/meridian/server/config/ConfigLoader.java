@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Problem;
+import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Problem;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

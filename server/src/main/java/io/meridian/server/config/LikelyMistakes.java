@@ -2,6 +2,9 @@
 package io.meridian.server.config;
 
 import io.meridian.metadata.HostPort;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

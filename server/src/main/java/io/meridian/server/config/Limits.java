@@ -2,6 +2,8 @@
 package io.meridian.server.config;
 
 import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.server.config.schema.MemoryLimit;
+import io.meridian.server.config.schema.Values;
 
 /** The limits on what clients may send, receive and hold; in bytes unless the name says otherwise. */
 public record Limits(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Values;
+
 /** The log level and format. */
 public record LoggingSettings(LogLevel level, LogFormat format) {
     static LoggingSettings of(Values values) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
-import static io.meridian.server.config.Setting.optional;
-import static io.meridian.server.config.Setting.required;
-import static io.meridian.server.config.Setting.withDefault;
+import static io.meridian.server.config.schema.Setting.optional;
+import static io.meridian.server.config.schema.Setting.required;
+import static io.meridian.server.config.schema.Setting.withDefault;
 
 import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.common.InitialClusterState;
@@ -11,6 +11,9 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Seeding;
+import io.meridian.server.config.schema.MemoryLimit;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

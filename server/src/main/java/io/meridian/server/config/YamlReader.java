@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Problem;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Suggestion;
+import io.meridian.server.config.schema.Values;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
-import io.meridian.server.config.DemoAccount;
+import io.meridian.server.cli.DemoAccount;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.meridian.server.info;
 
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
-import io.meridian.server.config.MemoryLimit;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.store.Store;
 import io.meridian.store.memory.MemoryRules;
 import java.util.HashMap;

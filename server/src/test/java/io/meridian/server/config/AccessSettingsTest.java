@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.metadata.AccessPolicy;
 import io.meridian.router.listener.Proxies;
+import io.meridian.server.config.schema.Problem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

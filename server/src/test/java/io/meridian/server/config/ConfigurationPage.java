@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.server.config.schema.Setting;
 import java.util.stream.Collectors;
 
 /** Generates docs/configuration.md from the table of settings. */

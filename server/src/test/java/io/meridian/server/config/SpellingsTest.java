@@ -8,6 +8,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Database;
 import io.meridian.server.Configs;
+import io.meridian.server.config.schema.MemoryLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.meridian.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.server.config.schema.Problem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

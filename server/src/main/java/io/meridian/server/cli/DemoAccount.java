@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.cli;
 
 /** The account of {@code meridian demo}, which {@code meridian database} uses by default. It protects nothing. */
 public final class DemoAccount {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.config.schema;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -7,16 +7,16 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** Suggests a correction for a misspelled name. */
-final class Suggestion {
+public final class Suggestion {
     private Suggestion() {}
 
     /** Returns {@code "; did you mean 'x'?"} with the nearest candidate; empty if none is close. */
-    static String nearest(String word, Collection<String> words) {
+    public static String nearest(String word, Collection<String> words) {
         return nearest(word, words, UnaryOperator.identity());
     }
 
     /** The same for candidates that include aliases: a misspelled alias gets its primary name as the suggestion. */
-    static String nearest(String word, Collection<String> words, UnaryOperator<String> primaryName) {
+    public static String nearest(String word, Collection<String> words, UnaryOperator<String> primaryName) {
         int farthest = Math.max(1, word.length() / 3);
         return words.stream()
                 .filter(known -> distance(word, known) <= farthest)

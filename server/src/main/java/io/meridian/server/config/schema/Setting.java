@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.config.schema;
 
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param alias an earlier name in the same section, which is still accepted
  * @param doc the description for operators
  */
-record Setting<T>(
+public record Setting<T>(
         String name,
         SettingType<T> type,
         Optional<String> defaultValue,
@@ -24,21 +24,21 @@ record Setting<T>(
     private static final String ENVIRONMENT_PREFIX = "MERIDIAN_";
 
     /** This setting, also accepted under an earlier last part of its name. */
-    Setting<T> withAlias(String lastPart) {
+    public Setting<T> withAlias(String lastPart) {
         String earlier = name.substring(0, name.lastIndexOf('.') + 1) + lastPart;
         return new Setting<>(name, type, defaultValue, isRequired, Optional.of(earlier), doc);
     }
 
-    List<String> parts() {
+    public List<String> parts() {
         return List.of(name.split("\\."));
     }
 
     /** The environment variable that overrides the setting; settings under a part in angle brackets have none. */
-    Optional<String> variable() {
+    public Optional<String> variable() {
         return variableOf(name);
     }
 
-    Optional<String> aliasVariable() {
+    public Optional<String> aliasVariable() {
         return alias.flatMap(Setting::variableOf);
     }
 
@@ -50,7 +50,7 @@ record Setting<T>(
     }
 
     /** The path of this setting, with these names substituted for its parts in angle brackets. */
-    String at(String... names) {
+    public String at(String... names) {
         String path = name;
         for (String one : names) {
             int start = path.indexOf('<');
@@ -59,15 +59,15 @@ record Setting<T>(
         return path;
     }
 
-    static <T> Setting<T> required(String name, SettingType<T> type, String doc) {
+    public static <T> Setting<T> required(String name, SettingType<T> type, String doc) {
         return new Setting<>(name, type, Optional.empty(), true, Optional.empty(), doc);
     }
 
-    static <T> Setting<T> optional(String name, SettingType<T> type, String doc) {
+    public static <T> Setting<T> optional(String name, SettingType<T> type, String doc) {
         return new Setting<>(name, type, Optional.empty(), false, Optional.empty(), doc);
     }
 
-    static <T> Setting<T> withDefault(String name, SettingType<T> type, String defaultValue, String doc) {
+    public static <T> Setting<T> withDefault(String name, SettingType<T> type, String defaultValue, String doc) {
         return new Setting<>(name, type, Optional.of(defaultValue), false, Optional.empty(), doc);
     }
 }

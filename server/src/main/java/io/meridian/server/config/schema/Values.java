@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.config.schema;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The raw values from the file and the environment, by path; each has been validated against its setting's type. */
-final class Values {
+public final class Values {
     /** The text of one setting, and its source location. */
-    record RawValue(Setting<?> setting, String text, String where) {}
+    public record RawValue(Setting<?> setting, String text, String where) {}
 
     private final Map<String, RawValue> rawValues = new LinkedHashMap<>();
     private final Map<String, String> sections = new LinkedHashMap<>();
@@ -21,12 +21,12 @@ final class Values {
     private final Map<String, Set<String>> keysOfSections = new HashMap<>();
     private final Map<String, Set<String>> keysOfValues = new HashMap<>();
 
-    void put(String path, RawValue value) {
+    public void put(String path, RawValue value) {
         index(keysOfValues, path);
         rawValues.put(path, value);
     }
 
-    void putSection(String path, String where) {
+    public void putSection(String path, String where) {
         index(keysOfSections, path);
         sections.putIfAbsent(path, where);
     }
@@ -43,29 +43,29 @@ final class Values {
     }
 
     /** Every value that was given, by its path. */
-    Map<String, RawValue> all() {
+    public Map<String, RawValue> all() {
         return new LinkedHashMap<>(rawValues);
     }
 
     /** The value of a setting that is required or has a default. */
-    <T> T get(Setting<T> setting, String... names) {
+    public <T> T get(Setting<T> setting, String... names) {
         return find(setting, names).orElseThrow(() -> new IllegalStateException(setting.name() + " has no value"));
     }
 
     /** The value of a setting, or its default. */
-    <T> Optional<T> find(Setting<T> setting, String... names) {
+    public <T> Optional<T> find(Setting<T> setting, String... names) {
         return Optional.ofNullable(rawValues.get(setting.at(names)))
                 .map(RawValue::text)
                 .or(setting::defaultValue)
                 .map(setting.type().parser());
     }
 
-    boolean has(Setting<?> setting, String... names) {
+    public boolean has(Setting<?> setting, String... names) {
         return rawValues.containsKey(setting.at(names));
     }
 
     /** The source location of a setting or section; for an absent one, that of the nearest enclosing section. */
-    String where(String path) {
+    public String where(String path) {
         RawValue value = rawValues.get(path);
         if (value != null) {
             return value.where();
@@ -79,7 +79,7 @@ final class Values {
     }
 
     /** The keys directly under a section, in file order. */
-    List<String> keysUnder(String section) {
+    public List<String> keysUnder(String section) {
         Set<String> keys = new LinkedHashSet<>(keysOfSections.getOrDefault(section, Set.of()));
         keys.addAll(keysOfValues.getOrDefault(section, Set.of()));
         return List.copyOf(keys);

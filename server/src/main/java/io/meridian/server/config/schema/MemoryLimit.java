@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.config.schema;
 
 /**
  * A memory limit.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.server.config;
+package io.meridian.server.config.schema;
 
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Consistency;
@@ -26,41 +26,42 @@ import java.util.regex.Pattern;
  * @param parser throws IllegalArgumentException for an invalid text; its message is not shown
  * @param isSecret whether the text must never be shown
  */
-record SettingType<T>(String expected, Function<String, T> parser, boolean isSecret) {
+public record SettingType<T>(String expected, Function<String, T> parser, boolean isSecret) {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?)(?: ?([A-Za-z]+))?");
     private static final Map<String, Long> BYTES_OF = sizeUnits();
     private static final Map<String, Long> MILLIS_OF =
             Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
-    static final SettingType<String> NAME = of(Names.EXPECTED, text -> accept(Names.isName(text), text));
-    static final SettingType<String> USER_NAME = of(Names.USER_EXPECTED, text -> accept(Names.isUserName(text), text));
-    static final SettingType<String> VARIABLE = of(
+    public static final SettingType<String> NAME = of(Names.EXPECTED, text -> accept(Names.isName(text), text));
+    public static final SettingType<String> USER_NAME =
+            of(Names.USER_EXPECTED, text -> accept(Names.isUserName(text), text));
+    public static final SettingType<String> VARIABLE = of(
             "the name of an environment variable, like APP_TOKEN",
             text -> accept(text.matches("[A-Za-z_][A-Za-z0-9_]*"), text));
-    static final SettingType<String> KEY_PREFIX =
+    public static final SettingType<String> KEY_PREFIX =
             of("a key prefix like meridian or teams/shop/", SettingType::parseKeyPrefix);
-    static final SettingType<Boolean> BOOLEAN = of("true or false", SettingType::parseBoolean);
-    static final SettingType<Path> PATH = of("a path", SettingType::parsePath);
-    static final SettingType<HostPort> LISTEN_ADDRESS =
+    public static final SettingType<Boolean> BOOLEAN = of("true or false", SettingType::parseBoolean);
+    public static final SettingType<Path> PATH = of("a path", SettingType::parsePath);
+    public static final SettingType<HostPort> LISTEN_ADDRESS =
             of("an address to listen on, like 0.0.0.0:6379, 127.0.0.1:6379 or [::]:6379", HostPort::parse);
-    static final SettingType<HostPort> PEER_ADDRESS = of(HostPort.EXPECTED, SettingType::parsePeer);
-    static final SettingType<URI> URL = of("a URL that starts with http:// or https://", SettingType::parseUrl);
-    static final SettingType<Consistency> LEVEL = of(Consistency.EXPECTED, Consistency::parse);
+    public static final SettingType<HostPort> PEER_ADDRESS = of(HostPort.EXPECTED, SettingType::parsePeer);
+    public static final SettingType<URI> URL = of("a URL that starts with http:// or https://", SettingType::parseUrl);
+    public static final SettingType<Consistency> LEVEL = of(Consistency.EXPECTED, Consistency::parse);
 
-    static final SettingType<AccessToken> TOKEN = new SettingType<>(
+    public static final SettingType<AccessToken> TOKEN = new SettingType<>(
             "a token that is not empty and has no white space around it", SettingType::parseToken, true);
-    static final SettingType<AccessToken> TOKEN_SHA256 =
+    public static final SettingType<AccessToken> TOKEN_SHA256 =
             new SettingType<>("a SHA-256 as 64 hexadecimal digits", text -> new AccessToken(lowerCase(text)), true);
 
-    static final SettingType<String> WORD =
+    public static final SettingType<String> WORD =
             of("a word without white space", text -> accept(text.matches("\\S+"), text));
-    static final SettingType<String> SECRET = new SettingType<>(WORD.expected(), WORD.parser(), true);
+    public static final SettingType<String> SECRET = new SettingType<>(WORD.expected(), WORD.parser(), true);
 
     private static <T> SettingType<T> of(String expected, Function<String, T> parser) {
         return new SettingType<>(expected, parser, false);
     }
 
-    boolean accepts(String text) {
+    public boolean accepts(String text) {
         try {
             var _ = parser.apply(text);
             return true;
@@ -69,13 +70,13 @@ record SettingType<T>(String expected, Function<String, T> parser, boolean isSec
         }
     }
 
-    static SettingType<Integer> count(int min, int max) {
+    public static SettingType<Integer> count(int min, int max) {
         SettingType<Long> count = longCount(min, max);
         return of(count.expected(), text -> count.parser().apply(text).intValue());
     }
 
     /** A count that may exceed the range of an int. */
-    static SettingType<Long> longCount(long min, long max) {
+    public static SettingType<Long> longCount(long min, long max) {
         return of("a whole number from " + min + " to " + max, text -> {
             accept(text.matches("[0-9]{1,18}"), text);
             return within(Long.parseLong(text), min, max);
@@ -83,14 +84,14 @@ record SettingType<T>(String expected, Function<String, T> parser, boolean isSec
     }
 
     /** A size in bytes. */
-    static SettingType<Long> bytes(String min, String max) {
+    public static SettingType<Long> bytes(String min, String max) {
         return of(
                 "a size from " + min + " to " + max + ", like 512KiB or 64MiB",
                 text -> within(size(text), size(min), size(max)));
     }
 
     /** A size in bytes, or a share of the heap. */
-    static SettingType<MemoryLimit> memory(String min, String max, int percentMax) {
+    public static SettingType<MemoryLimit> memory(String min, String max, int percentMax) {
         SettingType<Long> bytes = bytes(min, max);
         SettingType<Long> percent = longCount(1, percentMax);
         return of(
@@ -101,7 +102,7 @@ record SettingType<T>(String expected, Function<String, T> parser, boolean isSec
                         : new MemoryLimit(bytes.parser().apply(text), false));
     }
 
-    static SettingType<Duration> duration(String min, String max) {
+    public static SettingType<Duration> duration(String min, String max) {
         return of(
                 "a duration from " + min + " to " + max + ", like 500ms, 10s or 5m",
                 text -> Duration.ofMillis(
@@ -109,14 +110,14 @@ record SettingType<T>(String expected, Function<String, T> parser, boolean isSec
     }
 
     /** A duration, or the word {@code never}, which yields zero. */
-    static SettingType<Duration> durationOrNever(String min, String max) {
+    public static SettingType<Duration> durationOrNever(String min, String max) {
         SettingType<Duration> duration = duration(min, max);
         return of(
                 duration.expected() + ", or never",
                 text -> text.equals("never") ? Duration.ZERO : duration.parser().apply(text));
     }
 
-    static <E extends Enum<E>> SettingType<E> oneOf(Class<E> words) {
+    public static <E extends Enum<E>> SettingType<E> oneOf(Class<E> words) {
         List<E> all = List.of(words.getEnumConstants());
         return of(
                 "one of "
