@@ -5,14 +5,19 @@ import io.meridian.engine.command.FeatureLevels;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.LayoutRecord;
+import io.meridian.proto.RestoredGroup;
 import io.meridian.proto.Tenancy;
 import io.meridian.proto.TopologyRecord;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds the topology versions that add, close and remove groups for managed databases (ADR 0080).
@@ -28,6 +33,7 @@ public final class OnDemandEdits {
      * the third is promoted later.
      *
      * @param groupsMax the highest number of groups that may have been added on demand
+     * @param reserved the names that restored groups are waiting for
      * @param mayVote whether a node is available; a group can bootstrap only with all of its voters
      * @param leaderOf the current leader of a group, which stays its leader if the balance allows that
      */
@@ -35,13 +41,55 @@ public final class OnDemandEdits {
             Topology now,
             GroupSpec spec,
             int groupsMax,
+            Set<GroupId> reserved,
             Predicate<NodeId> mayVote,
             Function<GroupId, Optional<String>> leaderOf)
             throws RefusedException {
         if (!hasRoom(now, groupsMax)) {
             throw new RefusedException(limitReached(groupsMax));
         }
-        GroupId id = TopologyEdit.freeGroupId(now, spec.home());
+        GroupId id = TopologyEdit.freeGroupId(now, spec.home(), reserved);
+        return new Topology(withGroup(now, id, spec, mayVote, leaderOf).build());
+    }
+
+    /**
+     * Adds a starting group for a restored state, whatever the limit of groups, and stores the layouts of its
+     * databases.
+     *
+     * @param hasState whether a node is available and has that state
+     */
+    public static Topology restored(
+            Topology now,
+            RestoredGroup restored,
+            Predicate<NodeId> hasState,
+            Function<GroupId, Optional<String>> leaderOf)
+            throws RefusedException {
+        GroupId id = GroupId.parse(restored.getId());
+        Set<RegionId> regions = restored.getRegionsList().stream()
+                .map(RegionId::new)
+                .filter(region -> !now.nodesOf(region).isEmpty())
+                .collect(Collectors.toSet());
+        TopologyRecord.Builder next =
+                withGroup(now, id, new GroupSpec(id.home(), regions, restored.getDedicatedTo()), hasState, leaderOf);
+        next.getGroupsBuilderList().getLast().getLineageBuilder().setRestoredDigest(restored.getDigest());
+        Map<Integer, LayoutRecord> layouts = Stream.concat(
+                        next.getLayoutsList().stream(), restored.getLayoutsList().stream())
+                .collect(Collectors.toMap(
+                        LayoutRecord::getDatabase, stored -> stored, OnDemandEdits::later, TreeMap::new));
+        return new Topology(next.clearLayouts().addAllLayouts(layouts.values()).build());
+    }
+
+    private static LayoutRecord later(LayoutRecord one, LayoutRecord other) {
+        return Topology.layoutOf(other.getLayout()).supersedes(Topology.layoutOf(one.getLayout())) ? other : one;
+    }
+
+    private static TopologyRecord.Builder withGroup(
+            Topology now,
+            GroupId id,
+            GroupSpec spec,
+            Predicate<NodeId> mayVote,
+            Function<GroupId, Optional<String>> leaderOf)
+            throws RefusedException {
         List<NodeId> voters =
                 new TopologyEdit(now).choose(spec.home(), VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, mayVote);
         GroupRecord.Builder group = Topology.newGroup(id, voters, now.version() + 1).toBuilder()
@@ -67,7 +115,7 @@ public final class OnDemandEdits {
             }
         }
         LeaderBalancer.balance(next);
-        return new Topology(next.build());
+        return next;
     }
 
     private static boolean isElsewhere(Topology now, NodeId node, GroupSpec spec) {

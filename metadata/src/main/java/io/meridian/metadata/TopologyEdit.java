@@ -117,7 +117,7 @@ public final class TopologyEdit {
     public GroupId addGroup(RegionId region, List<NodeId> voters, Predicate<NodeId> isReachable)
             throws RefusedException {
         Topology now = now();
-        GroupId id = freeGroupId(now, region);
+        GroupId id = freeGroupId(now, region, Set.of());
         List<NodeId> initialVoters = voters.isEmpty()
                 ? choose(region, VoteBalancer.DEFAULT_VOTERS, (_, _) -> 0, isReachable)
                 : voters.stream().distinct().toList();
@@ -142,10 +142,10 @@ public final class TopologyEdit {
         return id;
     }
 
-    static GroupId freeGroupId(Topology topology, RegionId region) throws RefusedException {
+    static GroupId freeGroupId(Topology topology, RegionId region, Set<GroupId> reserved) throws RefusedException {
         return IntStream.range(0, Seeding.GROUPS_MAX)
                 .mapToObj(number -> new GroupId(region, number))
-                .filter(free -> topology.findGroup(free).isEmpty())
+                .filter(free -> topology.findGroup(free).isEmpty() && !reserved.contains(free))
                 .findFirst()
                 .orElseThrow(() -> new RefusedException("a region has " + Seeding.GROUPS_MAX + " groups at most"));
     }

@@ -10,13 +10,13 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.LostWrites;
 import io.meridian.store.lost.LostWriter;
+import io.meridian.store.membership.RestoredGroups;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -43,6 +43,11 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     }
 
     ReplicaFolder open(Membership membership) throws StoreException {
+        if (!membership.lineage().getRestoredDigest().isEmpty()
+                && !membership.lineage().getHasBegun()
+                && membership.initialVoters().contains(options.node())) {
+            new RestoredGroups(options.directory()).moveTo(of(membership), membership);
+        }
         ReplicaFolder folder = ReplicaFolder.open(
                 of(membership), options.cluster(), options.node(), membership.group(), membership.initialVoters());
         if (!membership.initialVoters().contains(options.node())) {
@@ -146,24 +151,14 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
         // Renamed first: the node may get a replica of the group again, and must not find half of the old one.
         Path dropped = options.directory().resolve("dropped");
         try {
-            deleteAll(dropped);
+            Folders.deleteAll(dropped);
             if (Files.exists(of(membership))) {
                 Files.move(of(membership), dropped, StandardCopyOption.ATOMIC_MOVE);
                 Folders.sync(options.directory());
-                deleteAll(dropped);
+                Folders.deleteAll(dropped);
             }
         } catch (IOException | UncheckedIOException failed) {
             LOG.warn("{} is not needed any more, but cannot be deleted: {}", of(membership), failed.toString());
-        }
-    }
-
-    private static void deleteAll(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 

@@ -2,6 +2,8 @@
 package io.meridian.store;
 
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.entry.Sleepers;
 import io.meridian.store.backup.Position;
 import io.meridian.store.backup.Source;
 import io.meridian.store.common.Membership;
@@ -11,6 +13,7 @@ import io.meridian.store.log.LogRecord;
 import io.meridian.store.logstorage.LogEntryCodec;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotSchedule;
+import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.NoDigestException;
@@ -23,6 +26,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -127,6 +131,13 @@ public final class ReplicaSource implements Source {
 
     @Override
     public Saved save() throws IOException {
+        // Until the snapshot's own sleeping databases are known and held.
+        try (var _ = replica.sleep().folder().hold()) {
+            return saveAndHold();
+        }
+    }
+
+    private Saved saveAndHold() throws IOException {
         try {
             awaitFreshness();
             Runnable resumeDigests = replica.digestCoordinator().yieldToSnapshot();
@@ -141,15 +152,15 @@ public final class ReplicaSource implements Source {
         }
         long snapshotIndex = folder.newestSnapshot();
         Path file = folder.snapshot().resolve("snapshot_" + snapshotIndex).resolve(SnapshotFiles.FILE);
-        if (SnapshotFiles.hasSleepers(file)) {
-            throw new IOException("databases of the group are asleep, and a backup would lack their keys");
-        }
+        List<SleepingKeys> stubs = SnapshotFiles.sleepers(file, state.read(GroupState::commands));
         long bytes = Files.size(file);
         InputStream snapshot = new HeldSnapshot(file, snapshotIndex);
+        Sleepers sleepers = new HeldSleepers(stubs, file, snapshotIndex);
         try {
-            return withDigest(snapshot, bytes, snapshotIndex);
+            return withDigest(snapshot, sleepers, bytes, snapshotIndex);
         } catch (IOException | RuntimeException failed) {
             snapshot.close();
+            sleepers.close();
             throw failed;
         }
     }
@@ -193,7 +204,8 @@ public final class ReplicaSource implements Source {
         Thread.sleep(PAUSE_MILLIS); // polled: a replica does not signal when a walk finishes or when it stops
     }
 
-    private Saved withDigest(InputStream snapshot, long bytes, long snapshotIndex) throws IOException {
+    private Saved withDigest(InputStream snapshot, Sleepers sleepers, long bytes, long snapshotIndex)
+            throws IOException {
         AtomicLong millis = new AtomicLong();
         LongSupplier index = () -> {
             millis.set(agreedClockMillis());
@@ -218,7 +230,59 @@ public final class ReplicaSource implements Source {
                 snapshotIndex,
                 new Position(digest.index(), term),
                 millis.get(),
-                digest.value().toString());
+                digest.value().toString(),
+                sleepers);
+    }
+
+    /** The files of a snapshot's sleeping databases, which stay on the disk after those have changed. */
+    private final class HeldSleepers implements Sleepers {
+        private final List<SleepingKeys> stubs;
+        private final Path snapshotFile;
+        private final long index;
+        private final List<SleepFolder.Hold> holds;
+
+        HeldSleepers(List<SleepingKeys> stubs, Path snapshotFile, long index) {
+            this.stubs = stubs;
+            this.snapshotFile = snapshotFile;
+            this.index = index;
+            this.holds = stubs.stream()
+                    .map(stub -> replica.sleep().folder().hold(stub.database()))
+                    .toList();
+        }
+
+        @Override
+        public List<SleepingKeys> stubs() {
+            return stubs;
+        }
+
+        @Override
+        public long check(SleepingKeys stub) throws IOException {
+            Optional<String> problem = SleepFolder.problemWith(pathOf(stub), stub);
+            if (problem.isPresent()) {
+                var _ = replica.sleep().repair().tryReplace(stub, problem.get());
+                problem = SleepFolder.problemWith(pathOf(stub), stub);
+            }
+            if (problem.isPresent()) {
+                throw new IOException("the file of sleeping database " + stub.database() + " is unusable: "
+                        + problem.get() + ", and no other node has sent a copy");
+            }
+            return Files.size(pathOf(stub));
+        }
+
+        @Override
+        public InputStream open(SleepingKeys stub) throws IOException {
+            return new HeldSnapshot(pathOf(stub), index);
+        }
+
+        private Path pathOf(SleepingKeys stub) {
+            Path held = replica.sleep().folder().pathOf(stub.fileName());
+            return Files.exists(held) ? held : snapshotFile.resolveSibling(stub.fileName());
+        }
+
+        @Override
+        public void close() {
+            holds.forEach(SleepFolder.Hold::close);
+        }
     }
 
     /** A snapshot file that stays readable after a newer one replaces it, unless its disk space is needed. */

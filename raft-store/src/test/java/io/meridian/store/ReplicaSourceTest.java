@@ -11,6 +11,7 @@ import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.GroupBackups;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.ProgressListener;
+import io.meridian.store.backup.RecoveredSleepers;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.RestorePoint;
 import io.meridian.store.backup.Target;
@@ -154,7 +155,13 @@ final class ReplicaSourceTest {
     }
 
     private static String digestOf(GroupFiles files, RestorePoint goal) throws IOException {
-        return Recovery.recover(files, goal, AllCommands.TABLE, ProgressListener.NONE, _ -> false)
+        return Recovery.recover(
+                        files,
+                        goal,
+                        AllCommands.TABLE,
+                        ProgressListener.NONE,
+                        _ -> false,
+                        RecoveredSleepers.Scratch.temporary())
                 .state()
                 .digest()
                 .toString();

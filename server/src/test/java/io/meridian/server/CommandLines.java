@@ -10,6 +10,12 @@ import java.util.List;
 public final class CommandLines {
     private CommandLines() {}
 
+    /** Returns the exit code, and collects both standard output and standard error. */
+    public static int run(List<String> args, StringWriter output) {
+        PrintWriter both = new PrintWriter(output, true);
+        return Meridian.commandLine().setOut(both).setErr(both).execute(args.toArray(String[]::new));
+    }
+
     /** Returns the exit code with the standard output, or with the standard error if the command fails. */
     public static Program.Result run(List<String> args) {
         StringWriter out = new StringWriter();

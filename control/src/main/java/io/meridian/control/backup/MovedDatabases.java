@@ -8,6 +8,7 @@ import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.UnusableException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -35,13 +36,43 @@ final class MovedDatabases {
      *
      * @param millis the latest time that its backup is known to cover
      * @param isGoalInGap whether the requested time lies in a gap of the group's archive
+     * @param incarnation the one that was backed up
+     * @param dropped the ids of the databases that it has deleted
+     * @param managed the ids of the managed databases that it has
      */
-    record Summary(Map<Integer, KeyOwnership> residences, long millis, boolean isGoalInGap) {
+    record Summary(
+            Map<Integer, KeyOwnership> residences,
+            long millis,
+            boolean isGoalInGap,
+            long incarnation,
+            BitSet dropped,
+            Set<Integer> managed) {
         static Summary of(Recovery.Recovered recovered) {
+            ManagedContents managed = ManagedContents.of(recovered.state());
             return new Summary(
                     recovered.state().ownerships(),
                     Math.max(recovered.millis(), recovered.backup().millis()),
-                    recovered.isGoalInGap());
+                    recovered.isGoalInGap(),
+                    recovered.backup().incarnation(),
+                    managed.dropped(),
+                    Set.copyOf(managed.records().keySet()));
+        }
+    }
+
+    /**
+     * A database to check.
+     *
+     * @param first its layout before any move
+     */
+    record Subject(int id, String name, Layout first) {
+        static Subject of(Database database) {
+            return new Subject(database.id(), database.name(), database.firstLayout());
+        }
+
+        /** A created database that has left the group at hand, which keeps only its layout. */
+        static Subject departed(int id, KeyOwnership ownership) {
+            Layout known = ownership.layout();
+            return new Subject(id, "#" + id, known.generation() == 0 ? known : Layout.first(""));
         }
     }
 
@@ -56,6 +87,13 @@ final class MovedDatabases {
         seen.put(group, Summary.of(recovered));
     }
 
+    /** Whether a group has, or has deleted, a managed database with this id, which may be an adopted one. */
+    boolean isManagedIn(String group, int id) {
+        Summary summary = seen.get(group);
+        return summary != null
+                && (summary.managed().contains(id) || summary.dropped().get(id));
+    }
+
     private Summary of(String group) throws IOException {
         if (!seen.containsKey(group)) {
             seen.put(group, recovering.recover(group));
@@ -67,7 +105,7 @@ final class MovedDatabases {
      * The layout in effect once all groups are restored, found by following the fences from this group. Throws
      * {@link UnusableException} if it assigns keys to a group whose backup lacks them.
      */
-    Layout requireComplete(Database database, String group) throws IOException {
+    Layout requireComplete(Subject database, String group) throws IOException {
         requireNoSwitchIntoGap(database, group);
         Layout effective = newest(database, layoutIn(group, database));
         if (effective.generation() == 0) {
@@ -75,10 +113,14 @@ final class MovedDatabases {
         }
         for (String home : effective.groups()) {
             String moved = "keys of database '" + database.name() + "' have moved to group " + home;
+            if (!saved.contains(home) && Database.isCreated(database.id())) {
+                // It may have been deleted since. Only the catalog knows, and that is checked too.
+                continue;
+            }
             if (!saved.contains(home)) {
                 throw new UnusableException(moved + ", which has no backup: restore a --time before the move");
             }
-            if (effective.assignsMoreTo(home, layoutIn(home, database))) {
+            if (effective.assignsMoreTo(home, layoutIn(home, database)) && !hasLeft(database, home, effective)) {
                 throw new UnusableException(moved + ", whose backup ends before they arrived: restore all regions with"
                         + " --time " + Instant.ofEpochMilli(of(home).millis()));
             }
@@ -86,8 +128,22 @@ final class MovedDatabases {
         return effective;
     }
 
+    /**
+     * Whether a group lacks a database's keys because it has deleted them, or because it was removed once they had
+     * moved on, and another group has taken its name. {@link SavedCatalog#requireBackups} rules out an earlier group.
+     */
+    private boolean hasLeft(Subject database, String group, Layout layout) throws IOException {
+        Summary summary = of(group);
+        return summary.dropped().get(database.id())
+                || (Database.isCreated(database.id())
+                        && !summary.residences().containsKey(database.id())
+                        && layout.fences().stream()
+                                .anyMatch(fence ->
+                                        fence.group().equals(group) && fence.incarnation() != summary.incarnation()));
+    }
+
     /** Refuses to roll back a move whose target may have opened and accepted writes that its archive lacks. */
-    private void requireNoSwitchIntoGap(Database database, String group) throws IOException {
+    private void requireNoSwitchIntoGap(Subject database, String group) throws IOException {
         KeyOwnership ownership = of(group).residences().get(database.id());
         if (ownership == null) {
             return;
@@ -108,7 +164,7 @@ final class MovedDatabases {
         }
     }
 
-    private Layout newest(Database database, Layout known) throws IOException {
+    private Layout newest(Subject database, Layout known) throws IOException {
         // The fences name every group that took part in a move; a group that was removed since may have no backup.
         for (Layout.Fence fence : known.fences()) {
             Layout other = saved.contains(fence.group()) ? layoutIn(fence.group(), database) : known;
@@ -120,8 +176,8 @@ final class MovedDatabases {
     }
 
     /** The layout that a restored group uses: a move that it has not completed is rolled back. */
-    private Layout layoutIn(String group, Database database) throws IOException {
+    private Layout layoutIn(String group, Subject database) throws IOException {
         KeyOwnership ownership = of(group).residences().get(database.id());
-        return ownership == null ? database.firstLayout() : ownership.layout();
+        return ownership == null ? database.first() : ownership.layout();
     }
 }

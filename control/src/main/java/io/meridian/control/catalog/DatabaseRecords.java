@@ -62,6 +62,11 @@ public final class DatabaseRecords {
         store.onChange(this::changed);
     }
 
+    /** Whether the value of this key in the record store is a {@link DatabaseRecord}. */
+    public static boolean isKeyOfRecord(String key) {
+        return key.startsWith(RECORD);
+    }
+
     private void changed(List<RecordStore.Change> changes) {
         Set<Integer> ids = new TreeSet<>();
         for (RecordStore.Change change : changes) {

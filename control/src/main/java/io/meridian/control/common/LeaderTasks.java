@@ -51,7 +51,8 @@ public final class LeaderTasks implements AutoCloseable {
         runWhile(name, replica::isLeader, task);
     }
 
-    synchronized void runWhile(String name, BooleanSupplier isLeader, Task task) {
+    /** Like {@link #runWhileLeader}, for a task that depends on another condition. */
+    public synchronized void runWhile(String name, BooleanSupplier isLeader, Task task) {
         Tenure tenure = () -> !isStopped && isLeader.getAsBoolean();
         if (!isRunning(name) && tenure.isHeld()) {
             threads.put(name, Thread.ofPlatform().daemon().name(name).start(() -> run(name, task, tenure)));

@@ -17,6 +17,7 @@ import io.meridian.proto.ExchangeRequest;
 import io.meridian.proto.ProposeAnswer;
 import io.meridian.proto.ProposeRequest;
 import io.meridian.proto.ReplicaReport;
+import io.meridian.proto.RestoredGroup;
 import io.meridian.proto.TopologyRecord;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.NodeAgreedClock;
@@ -24,6 +25,7 @@ import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.membership.RestoredGroups;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +67,7 @@ public final class MetadataLoader implements AutoCloseable {
     private final MetadataClient calls;
     private final MoveCoordinator moves;
     private final IncarnationGuard incarnations;
+    private final WaitingGroups waitingGroups;
     private final AtomicReference<Topology> newest;
     // One thread may wait for other nodes while the other waits for the local disk and replicas.
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
@@ -101,6 +104,7 @@ public final class MetadataLoader implements AutoCloseable {
         this.config = config;
         this.file = new TopologyFile(config.data());
         this.store = store;
+        this.waitingGroups = new WaitingGroups(new RestoredGroups(config.data().resolve("store")));
         this.calls = calls;
         this.moves = new MoveCoordinator(config.node(), this, calls);
         this.newest = new AtomicReference<>(found.topology());
@@ -131,6 +135,11 @@ public final class MetadataLoader implements AutoCloseable {
     /** The newest version that this node knows. */
     public Topology topology() {
         return newest.get();
+    }
+
+    /** The groups that this node has restored, and that have not started yet. */
+    public WaitingGroups waitingGroups() {
+        return waitingGroups;
     }
 
     public MoveCoordinator moves() {
@@ -193,6 +202,7 @@ public final class MetadataLoader implements AutoCloseable {
             isFixed |= store.replicas().stream().allMatch(Replica::isServing);
             follow();
             pollIfStale();
+            waitingGroups.discardStarted(topology());
             ChangeFinalizer completion = new ChangeFinalizer(this);
             if (completion.hasWork()) {
                 metadataReplica()
@@ -387,7 +397,10 @@ public final class MetadataLoader implements AutoCloseable {
         Map<NodeId, List<ReplicaReport>> reports = new TreeMap<>();
         answers.replies().forEach((node, answer) -> reports.put(new NodeId(node), answer.getReportsList()));
         reports.put(config.node(), reports(withTerms));
-        return new ReplicaReports(topology(), reports);
+        Map<NodeId, List<RestoredGroup>> restored = new TreeMap<>();
+        answers.replies().forEach((node, answer) -> restored.put(new NodeId(node), answer.getRestoredGroupsList()));
+        restored.put(config.node(), waitingGroups.missingFrom(topology()));
+        return new ReplicaReports(topology(), reports, restored);
     }
 
     List<ReplicaReport> reports(boolean withTerms) {

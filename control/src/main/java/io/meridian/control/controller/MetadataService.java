@@ -56,6 +56,7 @@ public final class MetadataService extends CatalogPeerGrpc.CatalogPeerImplBase {
             ExchangeAnswer.Builder response = ExchangeAnswer.newBuilder();
             if (request.getWantsReports()) {
                 response.addAllReports(loader.reports(request.getWantsTerms()));
+                response.addAllRestoredGroups(loader.waitingGroups().missingFrom(loader.topology()));
             }
             // After the reports: if they show this node as the leader, its log had every committed version by then.
             if (request.getWantsNewest()) {

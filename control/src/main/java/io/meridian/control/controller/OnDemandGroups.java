@@ -16,6 +16,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
+import io.meridian.proto.RestoredGroup;
 import io.meridian.router.Router;
 import java.time.Duration;
 import java.util.Comparator;
@@ -27,7 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds or adds the group for a managed database, on any node (ADR 0080). Thread-safe; its methods may block.
@@ -36,6 +40,8 @@ import java.util.function.ToIntFunction;
  * group, so concurrent requests add no duplicates. Only the group's home region and the metadata group must be up.
  */
 public final class OnDemandGroups {
+    private static final Logger LOG = LoggerFactory.getLogger(OnDemandGroups.class);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** How long a node may take to qualify as a voter, as long as a majority of its region has responded. */
     private static final Duration QUICK_RESPONSE = Duration.ofMillis(700);
@@ -177,8 +183,36 @@ public final class OnDemandGroups {
             throw new TimeoutException("this needs a new Raft group in region " + spec.home()
                     + ", and too few of that region's nodes are up");
         }
-        propose(OnDemandEdits.added(
-                now, spec, groupsMax, reports::mayVote, group -> router.leaderOf(group.toString())));
+        propose(OnDemandEdits.added(now, spec, groupsMax, reports.reservedNames(), reports::mayVote, this::leaderOf));
+    }
+
+    private Optional<String> leaderOf(GroupId group) {
+        return router.leaderOf(group.toString());
+    }
+
+    /** Adds the groups that this node has restored, as far as most nodes of its region have the same states. */
+    public void addRestored() throws InterruptedException {
+        for (RestoredGroup group : loader.waitingGroups().missingFrom(loader.topology())) {
+            GroupId id = GroupId.parse(group.getId());
+            if (!GroupRemovals.supportsManagedDatabases(loader.topology(), router)) {
+                return;
+            }
+            List<NodeId> candidates = loader.topology().nodesOf(id.home()).stream()
+                    .map(NodeAddress::id)
+                    .toList();
+            ReplicaReports reports = loader.collectReports(candidates, SLOW_RESPONSE);
+            // Unlike mayVote, this accepts a node whose other groups are still waiting for their regions.
+            Predicate<NodeId> hasState = node -> reports.restored().getOrDefault(node, List.of()).stream()
+                    .anyMatch(other -> other.getId().equals(group.getId())
+                            && other.getDigest().equals(group.getDigest()));
+            try {
+                if (reports.topology().findGroup(id).isEmpty()) {
+                    propose(OnDemandEdits.restored(reports.topology(), group, hasState, this::leaderOf));
+                }
+            } catch (RefusedException tooFew) {
+                LOG.debug("the restored group {} cannot be added yet: {}", id, tooFew.getMessage());
+            }
+        }
     }
 
     private static boolean hasMajority(List<NodeId> candidates, ReplicaReports reports) {

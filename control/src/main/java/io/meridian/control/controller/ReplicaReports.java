@@ -9,20 +9,38 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.ReplicaReport;
+import io.meridian.proto.RestoredGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The replica reports that the responding nodes returned at about the same time.
  *
  * @param reports by node; nodes that did not respond are absent
+ * @param restored by node: the restored groups that it is waiting for the cluster to add
  */
-record ReplicaReports(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
+record ReplicaReports(
+        Topology topology, Map<NodeId, List<ReplicaReport>> reports, Map<NodeId, List<RestoredGroup>> restored) {
     /** A replica this stale has not caught up. */
     private static final long CAUGHT_UP_MILLIS = 5_000;
+
+    ReplicaReports(Topology topology, Map<NodeId, List<ReplicaReport>> reports) {
+        this(topology, reports, Map.of());
+    }
+
+    /** The names that no other group may take, because nodes have restored groups with them. */
+    Set<GroupId> reservedNames() {
+        return restored.values().stream()
+                .flatMap(List::stream)
+                .map(group -> GroupId.parse(group.getId()))
+                .filter(id -> topology.findGroup(id).isEmpty())
+                .collect(Collectors.toSet());
+    }
 
     boolean responds(NodeId node) {
         return reports.containsKey(node);

@@ -112,7 +112,13 @@ final class GroupCleanup {
             if (group.tenancy().getIsClosed()) {
                 delays.put(new Task(group.id(), since, Action.REOPEN), UNFINISHED_TIMEOUT);
             }
-            if (group.tenancy().getIsOnDemand() && !now.isInMove(group.id()) && loads.of(group.id()) <= 0) {
+            // Nothing can tell yet what a restored group holds, however long it takes to load.
+            boolean isLoading =
+                    group.isStarting() && !group.lineage().getRestoredDigest().isEmpty();
+            if (group.tenancy().getIsOnDemand()
+                    && !isLoading
+                    && !now.isInMove(group.id())
+                    && loads.of(group.id()) <= 0) {
                 delays.put(new Task(group.id(), since, Action.REMOVE), timeoutOf(group));
             }
         }

@@ -28,6 +28,7 @@ public final class PlacementController implements AutoCloseable {
     private final AutomaticChanges changes;
     private final Relocations relocations;
     private final GroupCleanup cleanup;
+    private final OnDemandGroups groups;
     private final LeaderTasks tasks = new LeaderTasks();
     private volatile boolean isLeading;
 
@@ -45,6 +46,7 @@ public final class PlacementController implements AutoCloseable {
             Duration emptyTimeout) {
         this.loader = loader;
         this.store = store;
+        this.groups = parts.groups();
         this.changes = new AutomaticChanges(loader, router);
         this.relocations = new Relocations(
                 loader::topology, databases, records, parts.locations(), parts.groups(), parts.loads(), changes);
@@ -52,8 +54,12 @@ public final class PlacementController implements AutoCloseable {
                 loader::topology, databases.records(), parts.loads(), parts.groups(), parts.removals(), emptyTimeout);
     }
 
-    /** Starts pending work, if this node leads. Call about once a second; does not block. */
+    /** Starts pending work. Call about once a second; does not block. */
     public void tick() {
+        if (!loader.waitingGroups().missingFrom(loader.topology()).isEmpty()) {
+            // Only the nodes that have restored a group know of it, and they need not lead anything.
+            tasks.runWhile("restored-groups", () -> true, _ -> groups.addRestored());
+        }
         Optional<Replica> own =
                 store.replica(loader.topology().metadataGroup().id().toString()).filter(Replica::isLeader);
         isLeading = own.isPresent();

@@ -4,6 +4,7 @@ package io.meridian.control.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.control.backup.MovedDatabases.Subject;
 import io.meridian.control.backup.MovedDatabases.Summary;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.KeyOwnership;
@@ -13,6 +14,7 @@ import io.meridian.metadata.Database;
 import io.meridian.metadata.Placement;
 import io.meridian.metadata.Quota;
 import io.meridian.metadata.RegionId;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,9 +29,9 @@ final class MovedDatabasesTest {
         KeyOwnership left =
                 new KeyOwnership(first.main(), first, first.moved(Bytes.EMPTY, "eu/1"), KeyOwnership.Stage.LEFT, 1, 0);
 
-        assertThat(backups(database, left, false).requireComplete(database, left.group()))
+        assertThat(backups(database, left, false).requireComplete(Subject.of(database), left.group()))
                 .isEqualTo(first);
-        assertThatThrownBy(() -> backups(database, left, true).requireComplete(database, left.group()))
+        assertThatThrownBy(() -> backups(database, left, true).requireComplete(Subject.of(database), left.group()))
                 .hasMessageContaining("group eu/1, whose archive has a gap at that time")
                 .hasMessageEndingWith("--time 1970-01-01T00:00:01Z");
     }
@@ -41,10 +43,11 @@ final class MovedDatabasesTest {
         KeyOwnership left =
                 new KeyOwnership(first.main(), first, first.moved(Bytes.EMPTY, "eu/1"), KeyOwnership.Stage.LEFT, 1, 0);
         // The target is absent, as in the result of BackupReader.existingAt.
-        MovedDatabases backups =
-                new MovedDatabases(Set.of(left.group()), _ -> new Summary(Map.of(database.id(), left), 2_000, false));
+        MovedDatabases backups = new MovedDatabases(
+                Set.of(left.group()),
+                _ -> new Summary(Map.of(database.id(), left), 2_000, false, 1, new BitSet(), Set.of()));
 
-        assertThatThrownBy(() -> backups.requireComplete(database, left.group()))
+        assertThatThrownBy(() -> backups.requireComplete(Subject.of(database), left.group()))
                 .hasMessageContaining("eu/1");
     }
 
@@ -65,7 +68,7 @@ final class MovedDatabasesTest {
         return new MovedDatabases(
                 Set.of(left.group(), "eu/1"),
                 group -> group.equals(left.group())
-                        ? new Summary(Map.of(database.id(), left), 2_000, false)
-                        : new Summary(Map.of(), 1_000, hasReceiverGap));
+                        ? new Summary(Map.of(database.id(), left), 2_000, false, 1, new BitSet(), Set.of())
+                        : new Summary(Map.of(), 1_000, hasReceiverGap, 2, new BitSet(), Set.of()));
     }
 }

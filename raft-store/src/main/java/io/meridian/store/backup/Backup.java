@@ -25,8 +25,10 @@ import java.util.regex.Pattern;
  * @param id its creation time and some random digits
  * @param epoch the epoch of the source replica
  * @param millis the agreed wall clock time of the backed-up state
- * @param bytes the total size of its parts
- * @param databases the cluster's database names at that time, by id; the state has only ids
+ * @param bytes the total size of its parts, including those that it shares with other backups
+ * @param databases the names of the configured databases at that time, by id. The state has only the ids of those, but
+ *     the records of managed ones
+ * @param sleepers how many databases were asleep; their files are in a list of its own, see {@link SleeperFile}
  */
 public record Backup(
         long incarnation,
@@ -38,7 +40,8 @@ public record Backup(
         int snapshotParts,
         int entryParts,
         long bytes,
-        Map<Integer, String> databases) {
+        Map<Integer, String> databases,
+        int sleepers) {
     /** Matches any file of a backup, and captures the incarnation, the id, and the time within the id. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/backups/((\\d{8}T\\d{6}Z)-[0-9a-f]{6})/.+");
 
@@ -79,6 +82,10 @@ public record Backup(
             return folder() + "entries-" + part;
         }
 
+        String sleepers() {
+            return folder() + "sleepers";
+        }
+
         private String folder() {
             return GroupFiles.folderOf(incarnation) + "backups/" + id + "/";
         }
@@ -88,7 +95,7 @@ public record Backup(
         return new Names(incarnation, id);
     }
 
-    /** The names of all its files, the manifest first. */
+    /** The names of the files that it shares with no other backup, the manifest first. */
     List<String> files() {
         List<String> all = new ArrayList<>(List.of(names().description()));
         for (int part = 0; part < snapshotParts; part++) {
@@ -96,6 +103,9 @@ public record Backup(
         }
         for (int part = 0; part < entryParts; part++) {
             all.add(names().entries(part));
+        }
+        if (sleepers > 0) {
+            all.add(names().sleepers());
         }
         return all;
     }
@@ -115,6 +125,9 @@ public record Backup(
             out.varint(database);
             out.bytes(Bytes.of(name));
         });
+        if (sleepers > 0) {
+            out.varint(sleepers);
+        }
         return out.toBytes();
     }
 
@@ -141,6 +154,7 @@ public record Backup(
                 snapshotParts,
                 entryParts,
                 bytes,
-                databases);
+                databases,
+                in.isAtEnd() ? 0 : (int) in.varint());
     }
 }

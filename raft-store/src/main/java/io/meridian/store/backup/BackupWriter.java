@@ -2,11 +2,13 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,11 +37,13 @@ final class BackupWriter {
         var _ = files.list(GroupFiles.folderOf(source.incarnation()) + "backups/");
         progressListener.report("saving a snapshot", 0, 0);
         Source.Saved saved = source.save();
-        try (InputStream snapshot = saved.snapshot()) {
+        try (InputStream snapshot = saved.snapshot();
+                Source.Sleepers sleepers = saved.sleepers()) {
             Backup.Names names = Backup.Names.fresh(source.incarnation(), saved.millis());
             // The entries go first, because log compaction does not wait for them.
             int entryParts = putEntries(names, saved);
             int snapshotParts = putSnapshot(names, snapshot, saved.snapshotBytes());
+            putSleepers(names, sleepers);
             Backup backup = new Backup(
                     names.incarnation(),
                     names.id(),
@@ -50,9 +54,12 @@ final class BackupWriter {
                     snapshotParts,
                     entryParts,
                     bytes,
-                    databases);
+                    databases,
+                    sleepers.stubs().size());
             // Shared by all backups of the incarnation, so it stays if this one fails.
             files.put(origin.get().nameFor(names.incarnation()), Bytes.EMPTY);
+            // Once the manifest may exist, another node may reuse these files, so only retention may delete them.
+            uploaded.removeIf(SleeperFile.NAME.asMatchPredicate());
             put(names.description(), backup.encoded());
             return backup;
         } catch (IOException | RuntimeException failed) {
@@ -80,13 +87,45 @@ final class BackupWriter {
         int parts = 0;
         for (long done = 0; done < total; done += GroupFiles.FILE_BYTES) {
             progressListener.report("sending the snapshot", done, total);
-            byte[] part = new byte[(int) Math.min(GroupFiles.FILE_BYTES, total - done)];
-            if (snapshot.readNBytes(part, 0, part.length) < part.length) {
-                throw new IOException("the snapshot is shorter than it was");
-            }
-            put(names.snapshot(parts++), Bytes.of(part));
+            put(names.snapshot(parts++), nextPart(snapshot, total - done));
         }
         return parts;
+    }
+
+    private void putSleepers(Backup.Names names, Source.Sleepers sleepers) throws IOException {
+        List<SleepingKeys> stubs = sleepers.stubs();
+        if (stubs.isEmpty()) {
+            return;
+        }
+        progressListener.report("checking sleeping databases", 0, 0);
+        uploaded.push(names.sleepers());
+        List<SleeperFile> list = new SharedSleepers(files, names.incarnation()).claim(names, sleepers);
+        for (int i = 0; i < stubs.size(); i++) {
+            SleeperFile file = list.get(i);
+            if (!file.uploader().equals(names.id())) {
+                bytes += file.bytes();
+                continue;
+            }
+            progressListener.report("sending sleeping databases", i, stubs.size());
+            try (InputStream in = sleepers.open(stubs.get(i))) {
+                long left = file.bytes();
+                for (String part : file.parts(names.incarnation())) {
+                    put(part, nextPart(in, left));
+                    left -= GroupFiles.FILE_BYTES;
+                }
+                if (in.read() >= 0) {
+                    throw new IOException("the file " + file.name() + " is longer than it was");
+                }
+            }
+        }
+    }
+
+    private static Bytes nextPart(InputStream in, long leftBytes) throws IOException {
+        byte[] part = new byte[(int) Math.min(GroupFiles.FILE_BYTES, leftBytes)];
+        if (in.readNBytes(part, 0, part.length) < part.length) {
+            throw new IOException("a file of the snapshot is shorter than it was");
+        }
+        return Bytes.of(part);
     }
 
     private void put(String name, Bytes content) throws IOException {

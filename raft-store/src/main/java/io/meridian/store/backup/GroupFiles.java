@@ -21,6 +21,8 @@ import java.util.zip.CRC32C;
  * cluster/group/incarnation/backups/id/description     the manifest, written last; see Backup
  *                                     /snapshot-n      a snapshot, split into parts
  *                                     /entries-n       from the snapshot up to the backup's index; see EntryPack
+ *                                     /sleepers        the files of sleeping databases that it needs
+ *                          /sleeping/file-n            those files, which backups share; see SleeperFile
  *                          /log/segment                the archive; see {@code ArchiveSegment}
  *                          /epochs/marker              which history is current; see EpochMarker
  *                          /origin/marker              which cluster it belongs to; see Origin

@@ -25,6 +25,8 @@ public final class Inventory {
     private final Map<Long, Archive> archives = new HashMap<>();
     // By incarnation: the time of its last backup or entry.
     private final Map<Long, Long> lastMillis = new HashMap<>();
+    private final Set<String> sleeperParts = new HashSet<>();
+    private final Set<Long> withSleepers = new HashSet<>();
     // By file name: when writing it started.
     private final Map<String, Long> leftovers = new HashMap<>();
 
@@ -69,7 +71,11 @@ public final class Inventory {
             Matcher backup = Backup.NAME.matcher(name);
             Matcher marker = EpochMarker.NAME.matcher(name);
             Matcher origin = Origin.NAME.matcher(name);
-            if (origin.matches()) {
+            Matcher sleeper = SleeperFile.NAME.matcher(name);
+            if (sleeper.matches()) {
+                found.sleeperParts.add(name);
+                found.withSleepers.add(HexFormat.fromHexDigitsToLong(sleeper.group(1)));
+            } else if (origin.matches()) {
                 found.add(name, HexFormat.fromHexDigitsToLong(origin.group(1)), Origin.of(origin));
             } else if (segment.matches()) {
                 found.add(name, ArchiveSegment.of(segment));
@@ -129,6 +135,7 @@ public final class Inventory {
                         throw new UnusableException(name + " is missing");
                     }
                 }
+                requireSleepers(files, backup);
                 backups.add(backup);
                 lastMillis.merge(backup.incarnation(), backup.millis(), Math::max);
                 backup.files().forEach(unused::remove);
@@ -137,6 +144,24 @@ public final class Inventory {
             }
         }
         unused.forEach(name -> leftovers.put(name, names.millis()));
+    }
+
+    private void requireSleepers(GroupFiles files, Backup backup) throws IOException {
+        if (backup.sleepers() == 0) {
+            return;
+        }
+        for (SleeperFile file : SleeperFile.decoded(files.get(backup.names().sleepers()))) {
+            for (String part : file.parts(backup.incarnation())) {
+                if (!sleeperParts.contains(part)) {
+                    throw new UnusableException(part + " is missing");
+                }
+            }
+        }
+    }
+
+    /** The incarnations that have files of sleeping databases. */
+    Set<Long> incarnationsWithSleepers() {
+        return withSleepers;
     }
 
     /** All backups whose files are present, oldest first. */

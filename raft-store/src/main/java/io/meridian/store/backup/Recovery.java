@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
-import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
@@ -9,9 +8,10 @@ import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
-import java.io.ByteArrayInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +29,14 @@ public final class Recovery {
     private final Backup backup;
     private final ProgressListener progressListener;
     private final GroupState state;
+    private final RecoveredSleepers sleepers;
     // The applied index, counting Raft's internal entries.
     private long index;
 
     /**
-     * A recovered state.
+     * A recovered state. Closing it deletes its scratch files.
      *
+     * @param sleepers the files of its sleeping databases, which have not necessarily been read yet
      * @param millis the agreed wall clock time of its last entry
      * @param digest as the group's replicas had it at this index
      * @param databases by id, including those that only a later backup lists, since the archive may have their keys
@@ -43,15 +45,36 @@ public final class Recovery {
      */
     public record Recovered(
             GroupState state,
+            RecoveredSleepers sleepers,
             Backup backup,
             long index,
             long millis,
             String digest,
             Map<Integer, String> databases,
             boolean isGoalInGap,
-            Optional<String> damage) {}
+            Optional<String> damage)
+            implements Closeable {
+        @Override
+        public void close() throws IOException {
+            sleepers.close();
+        }
+    }
 
-    private Recovery(GroupFiles files, Backup backup, ProgressListener progressListener, GroupState state) {
+    /**
+     * The incarnation of a group that a restore would use.
+     *
+     * @param since see {@link Origin#since}
+     * @param isMetadataGroup whether it was its cluster's metadata group
+     */
+    public record Chosen(long since, boolean isMetadataGroup) {}
+
+    private Recovery(
+            GroupFiles files,
+            Backup backup,
+            ProgressListener progressListener,
+            GroupState state,
+            RecoveredSleepers sleepers) {
+        this.sleepers = sleepers;
         this.files = files;
         this.backup = backup;
         this.progressListener = progressListener;
@@ -70,7 +93,8 @@ public final class Recovery {
             RestorePoint goal,
             CommandTable commands,
             ProgressListener progressListener,
-            Predicate<GroupState> isUnused)
+            Predicate<GroupState> isUnused,
+            RecoveredSleepers.Scratch scratch)
             throws IOException {
         Inventory found = Inventory.read(files, goal.incarnations());
         Optional<String> rivals = new Incarnations(found)
@@ -80,8 +104,8 @@ public final class Recovery {
             throw new UnusableException(files + " has " + rivals.get() + ". Choose one with --incarnation");
         }
         Inventory.Coverage reach = found.best(goal::isReachedFrom)
-                .orElseThrow(() ->
-                        new UnusableException("there is no " + goal.wanted() + " in " + files + earliest(found, goal)));
+                .orElseThrow(() -> new UnusableException(
+                        "there is no " + goal.wanted() + " in " + files + earliest(found, goal) + damageIn(found)));
         Backup backup = reach.backup();
         if (goal.isNewest() && reach.isBeforeGap()) {
             throw new UnusableException(
@@ -89,14 +113,48 @@ public final class Recovery {
                             + Instant.ofEpochMilli(reach.untilMillis()) + ", must be named: --backup " + backup.id()
                             + " --index " + reach.end().index());
         }
+        InputStream snapshot = new PartsStream(backup.snapshotParts(), part -> {
+            progressListener.report("loading backup " + backup.id(), part, backup.snapshotParts());
+            return files.get(backup.names().snapshot(part));
+        });
+        RecoveredSleepers sleepers = new RecoveredSleepers(files, backup, scratch);
+        Recovered recovered = null;
         try (ExecutorService cores =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
-            GroupState loaded =
-                    SnapshotReader.read(new SnapshotParts(files, backup, progressListener), commands, cores);
-            return new Recovery(files, backup, progressListener, loaded).replay(found, reach, goal, isUnused);
+            GroupState loaded = SnapshotReader.read(snapshot, commands, cores, _ -> {}, sleepers::afterLoading);
+            sleepers.attach(loaded);
+            recovered = new Recovery(files, backup, progressListener, loaded, sleepers)
+                    .replay(found, reach, goal, isUnused);
+            return recovered;
         } catch (CorruptBytesException corrupt) {
             throw new UnusableException("backup " + backup.id() + " cannot be used: " + corrupt.getMessage());
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        } finally {
+            if (recovered == null) {
+                sleepers.close();
+            }
         }
+    }
+
+    /** Describes the incarnation that {@link #recover} would use; empty if there is none, or it has no origin. */
+    public static Optional<Chosen> chosenFor(GroupFiles files, RestorePoint goal) throws IOException {
+        Inventory found = Inventory.read(files, goal.incarnations());
+        return found.best(goal::isReachedFrom)
+                .map(reach -> reach.backup().incarnation())
+                .flatMap(incarnation -> {
+                    List<Origin> origins = found.origin(incarnation);
+                    boolean isMetadataGroup = origins.stream().anyMatch(origin -> origin.cluster() == incarnation);
+                    return origins.stream().findFirst().map(origin -> new Chosen(origin.since(), isMetadataGroup));
+                });
+    }
+
+    /** Says what is wrong with the last damaged backup; empty if there is none. */
+    private static String damageIn(Inventory found) {
+        return found.damaged().entrySet().stream()
+                .max(Map.Entry.comparingByKey())
+                .map(damaged -> "; backup " + damaged.getKey() + " cannot be used: " + damaged.getValue())
+                .orElse("");
     }
 
     /** Names the earliest restorable time if the requested one is before it; otherwise empty. */
@@ -145,7 +203,7 @@ public final class Recovery {
         String digest = index == backup.position().index() ? backup.digest() : digest();
         Optional<String> damage = goal.isNewest() ? found.damageAfter(backup) : Optional.empty();
         return new Recovered(
-                state, backup, index, millis, digest, found.databases(backup.incarnation()), isInGap, damage);
+                state, sleepers, backup, index, millis, digest, found.databases(backup.incarnation()), isInGap, damage);
     }
 
     /** Rejects a time that occurred twice because the clock was set back; only the operator knows which is meant. */
@@ -217,44 +275,11 @@ public final class Recovery {
         }
         // Discards the effects, which have no listeners here.
         var _ = state.effects().take();
+        sleepers.afterEntry(state);
     }
 
     private String digest() {
         progressListener.report("computing the digest", 0, 0);
         return state.digest().toString();
-    }
-
-    /** The parts of a backup's snapshot as one stream. Each is fetched once the previous one has been read. */
-    private static final class SnapshotParts extends InputStream {
-        private final GroupFiles files;
-        private final Backup backup;
-        private final ProgressListener progressListener;
-        private InputStream part = InputStream.nullInputStream();
-        private int next;
-
-        SnapshotParts(GroupFiles files, Backup backup, ProgressListener progressListener) {
-            this.files = files;
-            this.backup = backup;
-            this.progressListener = progressListener;
-        }
-
-        private InputStream part() throws IOException {
-            if (part.available() == 0 && next < backup.snapshotParts()) {
-                progressListener.report("loading backup " + backup.id(), next, backup.snapshotParts());
-                Bytes bytes = files.get(backup.names().snapshot(next++));
-                part = new ByteArrayInputStream(bytes.array(), bytes.offset(), bytes.length());
-            }
-            return part;
-        }
-
-        @Override
-        public int read() throws IOException {
-            return part().read();
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            return part().read(into, offset, length);
-        }
     }
 }

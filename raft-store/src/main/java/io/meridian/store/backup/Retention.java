@@ -73,6 +73,9 @@ final class Retention {
                 files.delete(leftover.getKey());
             }
         }
+        for (long incarnation : found.incarnationsWithSleepers()) {
+            new SharedSleepers(files, incarnation).deleteUnused();
+        }
     }
 
     /** The backups of another bootstrap may be the last copy of the real data, so only an operator deletes them. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.backup;
 
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.log.LogRecord;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 
 /** A replica as the source of backups. Thread-safe. */
@@ -55,6 +58,7 @@ public interface Source {
      * @param snapshot its content, which the caller must close
      * @param position where the digest was taken
      * @param millis when it was taken, by the agreed wall clock
+     * @param sleepers the rest of the snapshot, which the caller must close too
      */
     record Saved(
             InputStream snapshot,
@@ -62,5 +66,17 @@ public interface Source {
             long snapshotIndex,
             Position position,
             long millis,
-            String digest) {}
+            String digest,
+            Sleepers sleepers) {}
+
+    /** The files of the databases that are asleep in a snapshot. They stay readable until this is closed. */
+    interface Sleepers extends Closeable {
+        List<SleepingKeys> stubs();
+
+        /** Reads a file, and returns its size; throws if it is unusable and cannot be repaired. */
+        long check(SleepingKeys stub) throws IOException;
+
+        /** Opens a file that has passed {@link #check}. */
+        InputStream open(SleepingKeys stub) throws IOException;
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.log.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +53,7 @@ public final class RestoredState {
 
     /** Throws unless the state restored here has this index and digest. */
     public void requireSame(long index, String digest) throws StoreException {
-        if (index() != index
-                || !digest.equals(new IdentityFile(finished, LABEL).read().get(DIGEST))) {
+        if (index() != index || !digest.equals(digest())) {
             throw occupied("has another restored state");
         }
     }
@@ -69,7 +69,7 @@ public final class RestoredState {
         if (exists()) {
             throw occupied("has a restored state");
         }
-        delete(unfinished);
+        Folders.deleteAll(unfinished);
         return Files.createDirectories(unfinished).resolve(KEYSPACE);
     }
 
@@ -94,10 +94,12 @@ public final class RestoredState {
             throw new StoreException(
                     "a restore into " + directory + " was interrupted: remove that directory, and restore again");
         }
-        return exists()
-                ? "the restored state "
-                        + new IdentityFile(finished, LABEL).read().get(DIGEST)
-                : NOTHING;
+        return exists() ? "the restored state " + digest() : NOTHING;
+    }
+
+    /** The digest of the state. */
+    public String digest() throws StoreException {
+        return new IdentityFile(finished, LABEL).read().getOrDefault(DIGEST, "");
     }
 
     /** The index of the state's last entry. */
@@ -110,19 +112,21 @@ public final class RestoredState {
         return finished.resolve(KEYSPACE);
     }
 
+    /** The files of the state's sleeping databases. */
+    public List<Path> sleepers() throws IOException {
+        try (Stream<Path> files = Files.list(finished)) {
+            return files.filter(
+                            file -> SleepingKeys.isFileName(file.getFileName().toString()))
+                    .toList();
+        }
+    }
+
     /** Removes the leftovers once the replica has adopted the state, or does not need it. */
     public void remove() throws IOException {
         // Renamed atomically, so that a crash cannot leave what looks like a damaged restore.
         Path taken = directory.resolve("taken");
         Files.move(finished, taken, StandardCopyOption.ATOMIC_MOVE);
         Folders.sync(directory);
-        delete(taken);
-    }
-
-    private static void delete(Path folder) throws IOException {
-        for (String name : List.of(KEYSPACE, LABEL, LABEL + ".tmp")) {
-            Files.deleteIfExists(folder.resolve(name));
-        }
-        Files.deleteIfExists(folder);
+        Folders.deleteAll(taken);
     }
 }

@@ -54,6 +54,9 @@ public record OfflineSnapshot(Path folder) {
 
     /** Creates the snapshot and syncs it. */
     public void write(SnapshotMeta meta, GroupState state) throws IOException {
+        if (state.residency().sleepingCount() > 0) {
+            throw new IOException("the state has sleeping databases, whose keys this snapshot would lack");
+        }
         Files.createDirectories(folder);
         CRC32C checksum = RestoredReplica.save(state, file());
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());

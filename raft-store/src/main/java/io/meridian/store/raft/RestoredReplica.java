@@ -7,14 +7,17 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.RestoredState;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.ChecksummedSnapshots;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import io.meridian.store.snapshot.SnapshotFiles;
@@ -27,6 +30,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -55,7 +59,11 @@ public final class RestoredReplica {
 
     /** Takes the directory of a store that is not open; it need not exist. */
     public RestoredReplica(Path store, String group) {
-        this.restored = new RestoredState(store.resolve("groups").resolve(Membership.raftNameOf(group)));
+        this(new RestoredState(store.resolve("groups").resolve(Membership.raftNameOf(group))));
+    }
+
+    public RestoredReplica(RestoredState restored) {
+        this.restored = restored;
     }
 
     /** Throws if the node has a replica of the group. */
@@ -74,19 +82,30 @@ public final class RestoredReplica {
         restored.requireSame(state.appliedIndex(), state.digest().toString());
     }
 
-    /** Writes the state, modifying it first; see {@link GroupState#resetForRestore}. */
-    public Written write(GroupState state) throws IOException, StoreException {
+    /**
+     * Writes the state, modifying it first; see {@link GroupState#resetForRestore}.
+     *
+     * @param sleepers the files of its sleeping databases, which are copied
+     */
+    public Written write(GroupState state, SleepFile.Source sleepers) throws IOException, StoreException {
         Path path = restored.begin();
         state.resetForRestore();
         var _ = save(state, path);
+        for (SleepingKeys stub : state.residency().sleepers()) {
+            try (InputStream in = sleepers.open(stub);
+                    FileChannel copy = FileChannel.open(
+                            path.resolveSibling(stub.fileName()),
+                            StandardOpenOption.CREATE_NEW,
+                            StandardOpenOption.WRITE)) {
+                var _ = in.transferTo(Channels.newOutputStream(copy));
+                copy.force(true);
+            }
+        }
         return new Written(path, state.appliedIndex(), state.digest().toString());
     }
 
     /** Writes a state that no one else uses to a new file, syncs it, and returns the file's checksum. */
     static CRC32C save(GroupState state, Path path) throws IOException {
-        if (state.residency().sleepingCount() > 0) {
-            throw new IOException("the state has sleeping databases, whose keys this file would lack");
-        }
         CRC32C checksum = new CRC32C();
         SnapshotCursor cursor = state.beginSnapshot();
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -121,7 +140,16 @@ public final class RestoredReplica {
         String digest;
         try (InputStream in = Files.newInputStream(written.file());
                 ExecutorService cores = SnapshotFiles.newLoadPool()) {
-            digest = SnapshotReader.read(in, commands, cores).digest().toString();
+            GroupState state = SnapshotReader.read(in, commands, cores);
+            digest = state.digest().toString();
+            for (SleepingKeys stub : state.residency().sleepers()) {
+                Path file = written.file().resolveSibling(stub.fileName());
+                Optional<String> problem = SleepFolder.problemWith(file, stub);
+                if (problem.isPresent()) {
+                    throw new IOException(
+                            file + " does not hold sleeping database " + stub.database() + ": " + problem.get());
+                }
+            }
         } catch (CorruptBytesException corrupt) {
             throw new IOException(written.file() + " differs from what was written: " + corrupt.getMessage(), corrupt);
         }
@@ -177,7 +205,10 @@ public final class RestoredReplica {
             throw new IOException("the folder for snapshots cannot be created");
         }
         snapshots
-                .install(new Description(meta.build(), Description.ofFile(bytes, checksum)), restored.file())
+                .install(
+                        new Description(meta.build(), Description.ofFile(bytes, checksum)),
+                        restored.file(),
+                        restored.sleepers())
                 .close();
     }
 }

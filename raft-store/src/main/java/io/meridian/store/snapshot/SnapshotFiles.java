@@ -6,10 +6,12 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.files.DiskSpace;
@@ -25,6 +27,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -249,10 +252,18 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Whether a snapshot file is complete only with the files of sleeping databases. */
-    public static boolean hasSleepers(Path file) throws IOException {
+    /** The databases that are asleep in a snapshot file, which is complete only with their files. */
+    public static List<SleepingKeys> sleepers(Path file, CommandTable commands) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return SnapshotReader.hasSleepers(in);
+            return SnapshotReader.hasSleepers(in) ? sleepersIn(file, commands) : List.of();
+        }
+    }
+
+    private static List<SleepingKeys> sleepersIn(Path file, CommandTable commands) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return SnapshotReader.sleepers(in, commands);
+        } catch (CorruptBytesException corrupt) {
+            throw new IOException(file + " is damaged: " + corrupt.getMessage(), corrupt);
         }
     }
 

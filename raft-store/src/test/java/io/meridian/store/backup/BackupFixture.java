@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,8 @@ abstract class BackupFixture {
     final FailingTarget target = new FailingTarget();
     final GroupFiles files = new GroupFiles(target, "shop", "us/0");
 
+    long residentBytesMax = Long.MAX_VALUE / 2;
+
     @TempDir
     Path folder;
 
@@ -30,6 +33,8 @@ abstract class BackupFixture {
     final class FailingTarget implements Target {
         int putsLeft = Integer.MAX_VALUE;
         boolean deletes = true;
+        // Lets a test run another node's work just before a file is written.
+        Consumer<String> beforePut = _ -> {};
 
         private Target real() {
             return new FolderTarget(folder, 0);
@@ -40,6 +45,7 @@ abstract class BackupFixture {
             if (putsLeft-- <= 0) {
                 throw new IOException("it is away");
             }
+            beforePut.accept(name);
             real().put(name, content);
         }
 
@@ -107,7 +113,11 @@ abstract class BackupFixture {
     }
 
     Recovery.Recovered recover(RestorePoint goal) throws IOException {
-        return Recovery.recover(files, goal, AllCommands.TABLE, ProgressListener.NONE, _ -> false);
+        return Recovery.recover(files, goal, AllCommands.TABLE, ProgressListener.NONE, _ -> false, scratch());
+    }
+
+    RecoveredSleepers.Scratch scratch() {
+        return new RecoveredSleepers.Scratch(folder.resolve("scratch"), residentBytesMax);
     }
 
     void recovers(RestorePoint goal, History expected, long index) throws IOException {

@@ -211,7 +211,8 @@ final class GroupBackupsTest extends BackupFixture {
         refuses(RestorePoint.ofIndex(before + 2), "there is no complete backup");
         // Even if the group had no database before the gap, since one may have been moved in.
         RestorePoint inGap = at(history.millisAt(before + 2));
-        assertThatThrownBy(() -> Recovery.recover(files, inGap, AllCommands.TABLE, ProgressListener.NONE, _ -> true))
+        assertThatThrownBy(() ->
+                        Recovery.recover(files, inGap, AllCommands.TABLE, ProgressListener.NONE, _ -> true, scratch()))
                 .hasMessageContaining("the last time before its gap");
     }
 

@@ -5,20 +5,29 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotCursor;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.testing.Batches;
 import io.meridian.store.log.LogRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -33,6 +42,7 @@ final class History implements Source {
     private final List<String> digests = new ArrayList<>();
     private final List<Long> times = new ArrayList<>();
     private final List<Long> aheads = new ArrayList<>();
+    private final Map<String, byte[]> sleepFiles = new HashMap<>();
     private final Random random;
     private long term = 10;
     private long epoch;
@@ -92,11 +102,31 @@ final class History implements Source {
         }
     }
 
+    /** Raises the feature level to that of sleeping databases. */
+    void allowSleep() {
+        append(writer -> writer.add(new Section.FeatureLevel(FeatureLevels.LEVEL_3, "0.3.0")));
+        SleepFile.wakeFrom(state, this::open);
+    }
+
+    void sleep(int database) {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        SleepFile.write(state, database, block -> file.write(block.array(), block.offset(), block.length()))
+                .ifPresent(stub -> sleepFiles.put(stub.fileName(), file.toByteArray()));
+    }
+
+    private InputStream open(SleepingKeys stub) {
+        return new ByteArrayInputStream(Objects.requireNonNull(sleepFiles.get(stub.fileName())));
+    }
+
     void run(String... lines) {
+        runIn(0, lines);
+    }
+
+    void runIn(int database, String... lines) {
         CommandBatch batch = new CommandBatch(1, log.size());
         batch.ackedBelow(log.size());
         for (String line : lines) {
-            Batches.write(batch, 0, 0, Args.of(line.split(" ")));
+            Batches.write(batch, database, 0, Args.of(line.split(" ")));
         }
         append(writer -> writer.add(batch));
     }
@@ -230,6 +260,7 @@ final class History implements Source {
             cursor.write(block -> file.write(block.array(), block.offset(), block.length()));
         }
         cursor.close();
+        Sleepers sleepers = new SavedSleepers(state.residency().sleepers());
         write(2);
         return new Saved(
                 new ByteArrayInputStream(file.toByteArray()),
@@ -237,6 +268,33 @@ final class History implements Source {
                 snapshotIndex,
                 new Position(log.size(), term),
                 agreedClockMillis(),
-                digestAt(log.size() - (reportsWrongDigest ? 1 : 0)));
+                digestAt(log.size() - (reportsWrongDigest ? 1 : 0)),
+                sleepers);
+    }
+
+    private final class SavedSleepers implements Sleepers {
+        private final List<SleepingKeys> stubs;
+
+        SavedSleepers(List<SleepingKeys> stubs) {
+            this.stubs = stubs;
+        }
+
+        @Override
+        public List<SleepingKeys> stubs() {
+            return stubs;
+        }
+
+        @Override
+        public long check(SleepingKeys stub) throws IOException {
+            return open(stub).available();
+        }
+
+        @Override
+        public InputStream open(SleepingKeys stub) {
+            return History.this.open(stub);
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -9,6 +9,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,7 @@ final class RestoredReplicaTest {
     @Test
     void aRestoreThatFailsVerificationStartsNoReplica() throws Exception {
         RestoredReplica replica = new RestoredReplica(store, "us/0");
-        RestoredReplica.Written written = replica.write(state());
+        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream());
         byte[] bytes = Files.readAllBytes(written.file());
         bytes[bytes.length / 2] ^= 1;
         Files.write(written.file(), bytes);
@@ -44,12 +45,13 @@ final class RestoredReplicaTest {
     @Test
     void anInterruptedRestoreMayBeRepeatedAndAFinishedOneIsNotOverwritten() throws Exception {
         RestoredReplica replica = new RestoredReplica(store, "us/0");
-        var _ = replica.write(state());
+        var _ = replica.write(state(), _ -> InputStream.nullInputStream());
 
-        RestoredReplica.Written written = replica.write(state());
+        RestoredReplica.Written written = replica.write(state(), _ -> InputStream.nullInputStream());
         replica.finish(written, AllCommands.TABLE);
 
-        assertThatThrownBy(() -> replica.write(state())).hasMessageContaining("overwrites nothing");
+        assertThatThrownBy(() -> replica.write(state(), _ -> InputStream.nullInputStream()))
+                .hasMessageContaining("overwrites nothing");
         assertThat(open().initialState()).endsWith(written.digest());
     }
 }

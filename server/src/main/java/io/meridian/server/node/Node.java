@@ -373,6 +373,7 @@ public final class Node implements AutoCloseable {
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
         serving.catalog().start(operations, doctor, health);
+        health.addReadinessCheck("restored groups", serving.metadata().waitingGroups()::notReadyReason);
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
             startConsole(config.management().listen().get(), serving);

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup;
+
+import io.meridian.control.operation.Outcome;
+import io.meridian.control.operation.Table;
+import io.meridian.store.backup.Recovery;
+import io.meridian.store.backup.UnusableException;
+import io.meridian.store.files.FileErrors;
+import io.meridian.store.files.StoreException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Builds the table that a check or a restore prints, with one row for each group. */
+final class GroupRows {
+    private GroupRows() {}
+
+    /** The summary of a recovered state. */
+    record Row(String backup, long index, Instant time, long keys, String digest, String problem) {
+        static Row of(Recovery.Recovered recovered) {
+            return new Row(
+                    recovered.backup().id(),
+                    recovered.index(),
+                    Instant.ofEpochMilli(recovered.millis()),
+                    recovered.state().size(),
+                    recovered.digest(),
+                    recovered.damage().orElse(Table.NONE));
+        }
+    }
+
+    @FunctionalInterface
+    interface GroupWork {
+        Row on(String group) throws IOException, StoreException;
+    }
+
+    /** Runs the work for each group in turn, continuing after failures. */
+    static Outcome forEach(Collection<String> groups, BackupReader.Selection selection, String done, GroupWork work) {
+        if (groups.size() > 1
+                && (selection.goal().index().isPresent()
+                        || selection.goal().backup().isPresent())) {
+            return Outcome.refused(
+                    "an index or a backup id applies to one group: choose one of " + groups + " with --group");
+        }
+        Table table = new Table("group", "backup", "index", "time", "keys", "digest", "problem");
+        Set<Outcome.State> states = EnumSet.noneOf(Outcome.State.class);
+        for (String group : groups) {
+            try {
+                Row row = work.on(group);
+                table.add(group, row.backup(), row.index(), row.time(), row.keys(), row.digest(), row.problem());
+                states.add(Outcome.State.DONE);
+            } catch (IOException | StoreException failed) {
+                String problem = failed instanceof IOException ofFiles ? FileErrors.text(ofFiles) : failed.getMessage();
+                table.add(group, Table.NONE, Table.NONE, Table.NONE, Table.NONE, Table.NONE, String.valueOf(problem));
+                states.add(failed instanceof UnusableException ? Outcome.State.FAILED : Outcome.State.INCOMPLETE);
+            }
+        }
+        Outcome.State worst = Collections.max(states);
+        return new Outcome(worst, worst == Outcome.State.DONE ? done : "").with(table);
+    }
+}

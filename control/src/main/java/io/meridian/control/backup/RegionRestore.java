@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup;
+
+import io.meridian.control.common.ControlConfig;
+import io.meridian.control.operation.Outcome;
+import io.meridian.engine.family.AllCommands;
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
+import io.meridian.store.backup.Recovery;
+import io.meridian.store.files.StoreException;
+import io.meridian.store.membership.RestoredGroups;
+import io.meridian.store.raft.RestoredReplica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Restores the groups that are named after a node's region into its data directory. Runs once.
+ *
+ * <p>A group that the configuration has becomes a replica at the node's first start. Any other one that has managed
+ * databases waits in {@link RestoredGroups} until the running cluster has added it.
+ */
+final class RegionRestore {
+    private final ControlConfig config;
+    private final CheckedRecovery recovery;
+    private final BackupReader.Selection selection;
+    private final Path store;
+    private final RestoredGroups unlisted;
+    private final boolean isDryRun;
+
+    /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
+    private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
+
+    RegionRestore(
+            ControlConfig config,
+            CheckedRecovery recovery,
+            BackupReader.Selection selection,
+            Path store,
+            boolean isDryRun) {
+        this.config = config;
+        this.recovery = recovery;
+        this.selection = selection;
+        this.store = store;
+        this.unlisted = new RestoredGroups(store);
+        this.isDryRun = isDryRun;
+    }
+
+    /** The groups that a configuration gives to its node's region. */
+    static Stream<GroupId> initialGroupsOf(ControlConfig config) {
+        return config.topology().groups().stream()
+                .map(Group::id)
+                .filter(group -> group.home().equals(config.region()));
+    }
+
+    Outcome run() {
+        // All of these are names in the backup.
+        Set<String> groups = listedGroups();
+        List<String> others = unlistedGroups();
+        try {
+            for (String group : groups) {
+                replicaOf(group).requireNoReplica();
+            }
+        } catch (StoreException taken) {
+            return Outcome.refused(String.valueOf(taken.getMessage()));
+        }
+        // Everything is checked before anything is written; otherwise a repeated restore could mix two states.
+        Map<String, GroupRows.Row> alreadyRestored = new TreeMap<>();
+        Optional<Outcome> refusal =
+                checkRestored(groups, alreadyRestored).or(() -> addNeeded(others, groups, alreadyRestored));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        if (groups.isEmpty()) {
+            return Outcome.refused("no database"
+                    + selection.group().map(group -> " of group " + group).orElse("")
+                    + " has its home in region " + config.region() + ": node " + config.node()
+                    + " gets its replicas from the other regions");
+        }
+        Set<String> left = new TreeSet<>(recovery.allGroups());
+        left.removeAll(groups);
+        others.forEach(left::remove);
+        return GroupRows.forEach(groups, selection, summary(left), group -> {
+            GroupRows.Row there = alreadyRestored.get(group);
+            return there != null ? there : isDryRun ? rehearse(group) : restore(group);
+        });
+    }
+
+    /**
+     * The selected groups that the configuration has. Keys may have moved to one that is no database's initial group.
+     */
+    private Set<String> listedGroups() {
+        return initialGroupsOf(config)
+                .filter(own -> isFirstOfDatabase(own) || recovery.existed(savedNameOf(own)))
+                .map(this::savedNameOf)
+                .filter(name -> selection.group().map(name::equals).orElse(true))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private String savedNameOf(GroupId own) {
+        return recovery.savedRegion() + "/" + own.shard();
+    }
+
+    private boolean isFirstOfDatabase(GroupId group) {
+        return config.databases().all().stream()
+                .anyMatch(database -> database.placement().group().equals(group));
+    }
+
+    private boolean isListed(String group) {
+        return config.topology().findGroup(recovery.newNameOf(group)).isPresent();
+    }
+
+    /** The selected groups of this region that the configuration lacks. */
+    private List<String> unlistedGroups() {
+        return recovery.allGroups().stream()
+                .filter(group ->
+                        group.startsWith(recovery.savedRegion() + "/") && recovery.existed(group) && !isListed(group))
+                .filter(group -> selection.group().map(group::equals).orElseGet(selection::isOfAllGroups))
+                .toList();
+    }
+
+    private RestoredReplica replicaOf(String group) {
+        String own = recovery.newNameOf(group).toString();
+        return isListed(group) ? new RestoredReplica(store, own) : new RestoredReplica(unlisted.stateOf(own));
+    }
+
+    /**
+     * Checks that the groups finished by an earlier restore match this one; empty if they do.
+     *
+     * @param rows receives a row for each such group
+     */
+    private Optional<Outcome> checkRestored(Set<String> groups, Map<String, GroupRows.Row> rows) {
+        return failureAmong(
+                groups.stream().filter(group -> replicaOf(group).exists()).toList(),
+                group -> recovery.with(group, recovered -> requireSame(group, recovered, rows)));
+    }
+
+    private GroupRows.Row requireSame(String group, Recovery.Recovered recovered, Map<String, GroupRows.Row> rows)
+            throws StoreException {
+        GroupRows.Row row = GroupRows.Row.of(recovered);
+        if (replicaOf(group).exists()) {
+            replicaOf(group).requireSame(recovered.state());
+            rows.put(group, row);
+        }
+        return row;
+    }
+
+    /**
+     * Adds those of the unlisted groups that have managed databases to the groups to restore. Refuses to skip one that
+     * has keys of a configured database.
+     */
+    private Optional<Outcome> addNeeded(List<String> others, Set<String> groups, Map<String, GroupRows.Row> rows) {
+        return failureAmong(
+                        others,
+                        group -> recovery.with(group, recovered -> {
+                            if (!ManagedContents.of(recovered.state()).served().isEmpty()) {
+                                groups.add(group);
+                            }
+                            return requireSame(group, recovered, rows);
+                        }))
+                .map(failed -> new Outcome(
+                        failed.state(),
+                        "nothing was restored: the configuration lacks these groups. Set the region's 'groups' if they"
+                                + " have configured databases, or restore the others one by one with --group",
+                        failed.table(),
+                        0,
+                        0));
+    }
+
+    private Optional<Outcome> failureAmong(List<String> groups, GroupRows.GroupWork work) {
+        return groups.isEmpty()
+                ? Optional.empty()
+                : Optional.of(GroupRows.forEach(groups, selection, "", work))
+                        .filter(checked -> checked.state() != Outcome.State.DONE);
+    }
+
+    private String summary(Set<String> left) {
+        String done = isDryRun
+                ? "this would be restored into " + config.data()
+                : "restored into " + config.data() + ": do the same on every other node of region " + config.region()
+                        + ", then start them";
+        return left.isEmpty()
+                ? done
+                : done + "\nnot restored here: " + String.join(", ", left)
+                        + ". Restore each group in the region that it is named after, even if its home has changed since";
+    }
+
+    private GroupRows.Row rehearse(String group) throws IOException, StoreException {
+        return recovery.with(group, recovered -> {
+            recovered.sleepers().checkAll(recovered.state(), recovery.progressOf(group));
+            return GroupRows.Row.of(recovered);
+        });
+    }
+
+    private GroupRows.Row restore(String group) throws IOException, StoreException {
+        Unverified unverified = recovery.with(group, recovered -> write(group, recovered));
+        recovery.progressOf(group).report("verifying what was written", 0, 0);
+        replicaOf(group).finish(unverified.written(), AllCommands.TABLE);
+        return unverified.row();
+    }
+
+    private Unverified write(String group, Recovery.Recovered recovered) throws IOException, StoreException {
+        recovery.progressOf(group).report("writing the state", 0, 0);
+        GroupRows.Row row = GroupRows.Row.of(recovered);
+        recovered.sleepers().sleepAgain(recovered.state());
+        RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
+        if (!isListed(group)) {
+            unlisted.describe(
+                    written.file(),
+                    ManagedContents.of(recovered.state())
+                            .describe(recovery.newNameOf(group), recovery::newNameOfRegion)
+                            .setDigest(written.digest())
+                            .build());
+        }
+        return new Unverified(row, written);
+    }
+}

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.CommandLines;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.Placements;
+import io.meridian.server.testing.Program;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.store.Replica;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores clusters that have created, adopted and sleeping databases, in groups that no configuration names. */
+final class ManagedRestoreIT {
+    private static final String VALUE = "v".repeat(10_000);
+
+    @TempDir
+    private Path folder;
+
+    private ClusterPlan planOf(List<String> regions, int nodesPerRegion) throws IOException {
+        return new ClusterPlan(regions, nodesPerRegion, 0, "")
+                .with(ManagementClient.SETTINGS)
+                .with("backup: {archive-interval: 100ms, folder: " + Files.createDirectories(folder.resolve("saved"))
+                        + "}");
+    }
+
+    @Test
+    void databasesTeamsAndKeysComeBackWithTheirGroupsAndSleepersStayAsleep() throws Exception {
+        ClusterPlan plan = planOf(List.of("us"), 1);
+        Tenant sleeper;
+        Tenant touched;
+        Tenant dedicated;
+        String key;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            Placements placements = new Placements(cluster, "us-1");
+            sleeper = placements.create("sleeper", "us");
+            touched = placements.create("touched", "us");
+            dedicated = placements.createDedicated("dedicated", "us");
+            for (Tenant tenant : List.of(sleeper, touched, dedicated)) {
+                assertThat(run(cluster, "us-1", tenant, "SET k " + VALUE)).isEqualTo("OK");
+                sleep(cluster, "us-1", placements.groupOf(tenant), tenant);
+            }
+            var _ = new Tenants(cluster).on("us-1").adopt("default", "alice", false);
+            ManagementClient alice = ManagementClient.of(cluster, "us-1", "alice");
+            var _ = alice.post("/v2/team", "{'team_name':'shop'}").ok();
+            key = alice.post("/v2/api-key", "{'name':'ci'}").ok().get("api_key").asText();
+            backUp(cluster);
+            assertThat(cluster.node("us-1").store().isAsleep(sleeper.id())).isTrue();
+
+            // Only the archive has these.
+            assertThat(run(cluster, "us-1", touched, "APPEND k +")).isEqualTo("10001");
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.run("SET adopted yes")).isEqualTo("OK");
+            }
+        }
+
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: anew"), folder.resolve("new"), List.of())) {
+            // An adopted database needs no place in the file.
+            cluster.editConfiguration(
+                    "us-1",
+                    text -> text.replace("  default:\n    id: 0", "  other:\n    id: 7")
+                            .replace("token-us", "token-other"));
+            assertThat(admin(cluster, "us-1", "check-backup").status()).isZero();
+            restore(cluster, "us-1");
+            restore(cluster, "us-1");
+            cluster.start("us-1");
+            awaitReady(cluster, "us-1");
+
+            for (Tenant tenant : List.of(sleeper, touched, dedicated)) {
+                assertThat(cluster.node("us-1").store().isAsleep(tenant.id()))
+                        .as(tenant.name())
+                        .isTrue();
+                assertThat(run(cluster, "us-1", tenant, "STRLEN k"))
+                        .isEqualTo(tenant.equals(touched) ? "10001" : "10000");
+            }
+            Placements placements = new Placements(cluster, "us-1");
+            assertThat(placements.locationOf(dedicated).isDedicated()).isTrue();
+            assertThat(placements.groupOf(placements.createDedicated("later", "us")))
+                    .isEqualTo("us/2");
+            try (Client client = cluster.client("us-1")) {
+                assertThat(client.run("GET adopted")).isEqualTo("yes");
+            }
+            ManagementClient withKey =
+                    ManagementClient.of(cluster, "us-1", "alice").as("alice", key);
+            assertThat(withKey.get("/v2/teams").ok().findValuesAsText("team_name"))
+                    .containsExactly("shop");
+            assertThat(folder.resolve("new/us-1/store/restored-groups")).isEmptyDirectory();
+        }
+
+        try (Stream<Path> files = Files.walk(folder.resolve("saved/test"))) {
+            Path file = files.filter(path -> path.toString().contains("/db-" + sleeper.id() + "-"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.writeString(file, "damaged");
+        }
+        try (LocalCluster cluster =
+                LocalCluster.start(plan.with("cluster: third"), folder.resolve("third"), List.of())) {
+            for (String command : List.of("check-backup", "restore")) {
+                Program.Result refused = admin(cluster, "us-1", command);
+                assertThat(refused.status()).isEqualTo(65);
+                assertThat(refused.output()).contains("is damaged", "sleeping database " + sleeper.id());
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void movedDatabasesAndTheCatalogSurviveAnotherMetadataGroup() throws Exception {
+        ClusterPlan plan = planOf(List.of("us"), 3);
+        Tenant moved;
+        Tenant remote;
+        Tenant deleted;
+        try (LocalCluster cluster = LocalCluster.start(plan, folder.resolve("old"))) {
+            cluster.startNew(false, "eu-1");
+            List<String> addRegion = List.of(
+                    "admin",
+                    "add-region",
+                    "eu",
+                    "eu-1=" + cluster.peer("eu-1"),
+                    "--admin",
+                    cluster.adminUrl("us-1"),
+                    "--admin-token",
+                    "root-key");
+            Await.until("the region is added", () -> CommandLines.run(addRegion).status() == 0);
+            Placements placements = new Placements(cluster, "us-1");
+            moved = placements.create("moved", "us", "eu");
+            deleted = placements.createDedicated("deleted", "us");
+            remote = placements.createDedicated("remote", "eu");
+            for (Tenant tenant : List.of(moved, remote, deleted)) {
+                assertThat(run(cluster, "us-1", tenant, "SET k " + tenant.name()))
+                        .isEqualTo("OK");
+            }
+            placements.setReadRegions(moved);
+            assertThat(placements.awaitPlaced(moved).readRegions()).isEmpty();
+            var _ = ManagementClient.of(cluster, "us-1", "alice")
+                    .post("/v2/team", "{'team_name':'shop'}")
+                    .ok();
+            backUp(cluster);
+            new Tenants(cluster).on("us-1").delete(deleted.uuid());
+            backUp(cluster);
+        }
+
+        try (LocalCluster cluster =
+                LocalCluster.start(plan.with("cluster: anew"), folder.resolve("alone"), List.of())) {
+            assertThat(admin(cluster, "us-1", "restore", "--dry-run").output())
+                    .contains("'" + remote.name() + "' is in group eu/1, but the configuration lacks the region eu");
+        }
+
+        // Region eu is an initial one now, so eu/0 becomes the metadata group.
+        ClusterPlan both = planOf(List.of("us", "eu"), 2).with("cluster: anew");
+        try (LocalCluster cluster = LocalCluster.start(both, folder.resolve("new"), List.of())) {
+            for (String node : both.nodes()) {
+                restore(cluster, node);
+            }
+            for (String node : both.nodes()) {
+                cluster.start(node);
+            }
+            both.nodes().forEach(node -> awaitReady(cluster, node));
+
+            for (String node : List.of("us-2", "eu-1")) {
+                for (Tenant tenant : List.of(moved, remote)) {
+                    new Tenants(cluster).awaitServed(node, tenant);
+                    Await.until(
+                            node + " reads " + tenant.name(),
+                            () -> run(cluster, node, tenant, "GET k").equals(tenant.name()));
+                }
+                assertThat(new Tenants(cluster).knowsToken(node, deleted.token()))
+                        .isFalse();
+            }
+            Placements placements = new Placements(cluster, "us-1");
+            placements.awaitHolders(placements.groupOf(moved), "us-1", "us-2");
+            assertThat(ManagementClient.of(cluster, "us-1", "alice")
+                            .get("/v2/teams")
+                            .ok()
+                            .findValuesAsText("team_name"))
+                    .containsExactly("shop");
+        }
+    }
+
+    @Test
+    void aSleepingCreatedDatabaseIsExportedWithoutWakingAndImportedIntoAnother() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder)) {
+            Tenant from = new Tenants(cluster).create("us-1", "from");
+            Tenant to = new Tenants(cluster).create("us-1", "to");
+            for (Tenant tenant : List.of(from, to)) {
+                assertThat(run(cluster, "us-1", tenant, "SET " + tenant.name() + " " + VALUE))
+                        .isEqualTo("OK");
+                sleep(cluster, "us-1", "us/0", tenant);
+            }
+            String file = folder.resolve("from.rdb").toString();
+
+            Program.Result exported = CommandLines.run(List.of(
+                    "admin",
+                    "export",
+                    "--admin",
+                    cluster.adminUrl("us-1"),
+                    "--admin-token",
+                    "root-key",
+                    "--database",
+                    from.name(),
+                    file));
+            assertThat(exported.status()).as(exported.output()).isZero();
+            assertThat(cluster.node("us-1").store().isAsleep(from.id())).isTrue();
+
+            Program.Result imported = CommandLines.run(List.of(
+                    "admin",
+                    "import",
+                    file,
+                    "--flush",
+                    "--into",
+                    "redis://default:" + to.token() + "@127.0.0.1:"
+                            + cluster.resp("us-1").getPort()));
+            assertThat(imported.status()).as(imported.output()).isZero();
+            assertThat(run(cluster, "us-1", to, "KEYS *")).isEqualTo("[" + from.name() + "]");
+        }
+    }
+
+    private static String run(LocalCluster cluster, String node, Tenant tenant, String line) {
+        try (Client client = new Tenants(cluster).client(node, tenant)) {
+            return client.run(line);
+        }
+    }
+
+    private static void sleep(LocalCluster cluster, String node, String group, Tenant tenant) {
+        Replica replica = cluster.node(node).store().replica(group).orElseThrow();
+        Await.until(
+                tenant.name() + " sleeps",
+                () -> replica.sleep().sleep(tenant.id()).isEmpty());
+    }
+
+    private static void awaitReady(LocalCluster cluster, String node) {
+        ManagementClient admin = new ManagementClient(cluster.adminUrl(node), Map.of());
+        Await.until(
+                () -> node + " is ready: " + admin.get("/readyz").body(),
+                () -> admin.get("/readyz").status() == 200);
+    }
+
+    /** Backs up every group through one of its voters. The attempt fails for a group that is being removed. */
+    private static void backUp(LocalCluster cluster) {
+        Await.until(
+                "all groups are backed up",
+                () -> cluster.node("us-1").topology().groups().stream()
+                        .map(group -> List.of(
+                                "admin",
+                                "backup",
+                                "--group",
+                                group.id().toString(),
+                                "--admin",
+                                cluster.adminUrl(group.voters().getFirst().name()),
+                                "--admin-token",
+                                "root-key"))
+                        .allMatch(line -> CommandLines.run(line).status() == 0));
+    }
+
+    private void restore(LocalCluster cluster, String node) throws IOException {
+        Program.Result restored = admin(cluster, node, "restore");
+        assertThat(restored.status()).as(restored.output()).isZero();
+    }
+
+    private Program.Result admin(LocalCluster cluster, String node, String... args) throws IOException {
+        Path config = Files.writeString(Files.createTempFile(folder, node, ".yaml"), cluster.configuration(node));
+        List<String> line = new ArrayList<>(List.of("admin"));
+        line.addAll(List.of(args));
+        line.addAll(List.of("--config", config.toString(), "--from-cluster", "test"));
+        StringWriter out = new StringWriter();
+        int status = CommandLines.run(line, out);
+        return new Program.Result(status, out.toString());
+    }
+}
