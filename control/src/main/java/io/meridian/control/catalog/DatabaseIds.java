@@ -8,8 +8,10 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.database.OpenDatabases;
-import io.meridian.metadata.Group;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,22 +79,25 @@ final class DatabaseIds {
 
     /** Raises an id above all that the groups know, and by a gap if any group does not answer. */
     private long afterAllInGroups(long id) {
+        List<String> all = groups.topology().groups().stream()
+                .map(group -> group.id().toString())
+                .toList();
+        // A group below the feature level has no managed databases, but the level of one without a state is unknown.
+        boolean isComplete = all.stream()
+                .allMatch(group -> groups.hasLevel(group)
+                        || groups.route(group)
+                                .filter(route -> route.view().hasState())
+                                .isPresent());
+        Map<String, CatalogException> down = new TreeMap<>();
         long next = id;
-        boolean isComplete = true;
-        for (Group group : groups.topology().groups()) {
-            String name = group.id().toString();
-            try {
-                if (groups.hasLevel(name)) {
-                    next = Math.max(next, copies.list(name).databases().highestId() + 1L);
-                } else {
-                    isComplete &= groups.route(name)
-                            .filter(route -> route.view().hasState())
-                            .isPresent();
-                }
-            } catch (CatalogException failed) {
-                LOG.info("skipping database ids that group {} may have: {}", name, failed.getMessage());
-                isComplete = false;
-            }
+        for (GroupCopies.Listed listed : copies.list(
+                        all.stream().filter(groups::hasLevel).toList(), down)
+                .values()) {
+            next = Math.max(next, listed.databases().highestId() + 1L);
+        }
+        if (!down.isEmpty()) {
+            LOG.info("skipping database ids that these unreachable groups may have: {}", down.keySet());
+            isComplete = false;
         }
         return isComplete ? next : next + GAP;
     }

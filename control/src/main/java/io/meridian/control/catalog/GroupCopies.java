@@ -21,13 +21,16 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads, updates and drops the copies that groups have of databases' records. Thread-safe; its methods block. */
 final class GroupCopies {
-    /** A group whose leader has been silent for this long is not listed: a lost region may have dozens of them. */
+    /** A group whose leader has been silent for this long is not asked for a listing. */
     private static final long SILENT_MILLIS = 10_000;
 
     private final GroupCalls groups;
@@ -151,8 +154,33 @@ final class GroupCopies {
         return survey;
     }
 
-    /** Lists the open and dropped databases of a group; throws if it does not answer. */
-    Listed list(String group) {
+    /**
+     * Lists the open and dropped databases of groups, all at once.
+     *
+     * @param down receives the groups that do not answer, which the result lacks
+     */
+    Map<String, Listed> list(Collection<String> names, Map<String, CatalogException> down) {
+        Map<String, Future<Listed>> calls = new TreeMap<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            names.forEach(group -> calls.put(group, threads.submit(() -> list(group))));
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw CatalogException.interrupted(CatalogException.Kind.UNAVAILABLE);
+        }
+        Map<String, Listed> listed = new TreeMap<>();
+        calls.forEach((group, call) -> {
+            if (call.state() == Future.State.SUCCESS) {
+                listed.put(group, call.resultNow());
+            } else if (call.exceptionNow() instanceof CatalogException failed) {
+                down.put(group, failed);
+            } else {
+                throw new IllegalStateException("group " + group + " cannot be listed", call.exceptionNow());
+            }
+        });
+        return listed;
+    }
+
+    private Listed list(String group) {
         if (groups.route(group)
                 .filter(route -> route.view().leaderSilenceMillis() > SILENT_MILLIS)
                 .isPresent()) {

@@ -141,9 +141,14 @@ public final class Reconciler implements AutoCloseable {
             store.sync();
             takeDueChanges();
             Map<String, CatalogException> down = new HashMap<>();
-            for (String group : uncompared()) {
-                compare(group, down);
-            }
+            long version = groups.topology().version();
+            History history = store.history();
+            copies.list(uncompared().stream().filter(groups::hasLevel).toList(), down)
+                    .forEach((group, listed) -> {
+                        compare(group, listed);
+                        compared.put(group, new Comparison(version, history, listed.history()));
+                        isMarkerDue = true;
+                    });
             compared.keySet().removeIf(group -> !groups.exists(group));
             settleDue(tenure, down);
             if (isMarkerDue && tenure.isHeld() && uncompared().isEmpty()) {
@@ -155,19 +160,7 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /** Finds the databases about which a group disagrees with the records. */
-    private void compare(String group, Map<String, CatalogException> down) {
-        if (!groups.hasLevel(group)) {
-            return;
-        }
-        long version = groups.topology().version();
-        History history = store.history();
-        GroupCopies.Listed listed;
-        try {
-            listed = copies.list(group);
-        } catch (CatalogException failed) {
-            down.put(group, failed);
-            return;
-        }
+    private void compare(String group, GroupCopies.Listed listed) {
         Map<Integer, Integer> hashes = listed.databases().recordHashes();
         BitSet dropped = listed.databases().dropped();
         // A deletion that is under way gets its time, so that its hooks do not run twice at once.
@@ -191,8 +184,6 @@ public final class Reconciler implements AutoCloseable {
                         .filter(records::isGone)
                         .forEach(held::accept));
         suspectMissing(group, hashes.keySet(), views);
-        compared.put(group, new Comparison(version, history, listed.history()));
-        isMarkerDue = true;
     }
 
     /** Finds the databases that a group should have opened, or that no group has. */
