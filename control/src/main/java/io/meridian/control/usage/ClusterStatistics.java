@@ -3,6 +3,7 @@ package io.meridian.control.usage;
 
 import io.meridian.control.catalog.CatalogException;
 import io.meridian.metadata.Database;
+import java.time.YearMonth;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +32,18 @@ public final class ClusterStatistics {
     public ClusterStatistics(UsageReader reader, ActivityRecorder activity) {
         this.reader = reader;
         this.activity = activity;
+    }
+
+    /**
+     * A month's usage, with what the answering nodes have not reported yet. Throws {@link CatalogException} if a group
+     * does not answer, or if the month is not kept.
+     */
+    public DatabaseUsage usageIn(Database database, YearMonth month) {
+        DatabaseUsage recorded = reader.read(database, month);
+        long today = reader.today();
+        return month.equals(Months.ofDay(today))
+                ? recorded.withUnreported(activity.askAll(database.id(), 0, 0).replies(), today)
+                : recorded;
     }
 
     /** Never fails for a node or group that is down: the result says what is missing. */

@@ -2,6 +2,7 @@
 package io.meridian.management.usage;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.meridian.control.usage.ClusterStatistics;
 import io.meridian.control.usage.DatabaseUsage;
 import io.meridian.control.usage.Months;
 import io.meridian.control.usage.Prices;
@@ -41,6 +42,7 @@ public final class BillingEndpoints {
 
     private final DatabaseLookup lookup;
     private final UsageReader reader;
+    private final ClusterStatistics statistics;
     private final Statements statements;
     private final Optional<Prices> prices;
 
@@ -147,9 +149,15 @@ public final class BillingEndpoints {
             @Nullable Cost cost,
             List<OwnerStatement> owners) {}
 
-    public BillingEndpoints(DatabaseLookup lookup, UsageReader reader, Statements statements, Optional<Prices> prices) {
+    public BillingEndpoints(
+            DatabaseLookup lookup,
+            UsageReader reader,
+            ClusterStatistics statistics,
+            Statements statements,
+            Optional<Prices> prices) {
         this.lookup = lookup;
         this.reader = reader;
+        this.statistics = statistics;
         this.statements = statements;
         this.prices = prices;
     }
@@ -192,7 +200,7 @@ public final class BillingEndpoints {
     private MonthUsage usage(ApiCall call) {
         YearMonth month = month(call);
         DatabaseRecord record = lookup.require(call, call.path("id"));
-        DatabaseUsage usage = reader.read(Database.of(record), month);
+        DatabaseUsage usage = statistics.usageIn(Database.of(record), month);
         List<DayUsage> days = LongStream.rangeClosed(Months.firstDay(month), Months.lastDay(month))
                 .filter(day -> !usage.on(day).equals(UsageTotals.NOTHING))
                 .mapToObj(day -> new DayUsage(

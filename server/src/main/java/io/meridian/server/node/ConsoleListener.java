@@ -79,7 +79,9 @@ final class ConsoleListener implements AutoCloseable {
         List<Endpoint> endpoints = new ArrayList<>();
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
-        endpoints.addAll(new BillingEndpoints(api.lookup(), usage.reader(), usage.statements(), usage.prices()).all());
+        endpoints.addAll(new BillingEndpoints(
+                        api.lookup(), usage.reader(), usage.statistics(), usage.statements(), usage.prices())
+                .all());
         this.listener =
                 HttpListener.start(address.host(), address.port(), api.routes(endpoints, Version.text()), options());
     }

@@ -199,11 +199,17 @@ final class UsageIT {
         ManagementClient alice = ManagementClient.of(cluster, "us-1", "alice");
         JsonNode database = alice.create("=1+1, x");
         ManagementClient.rest(database, "rest_token", "['SET','k','v']").ok();
-        cluster.node("us-1").router().reportUsage();
         String usage = "/v2/redis/usage/" + ManagementClient.idOf(database);
-        Await.until(
-                "the report is applied",
-                () -> alice.get(usage).json().at("/usage/requests").asLong() == 1);
+        assertThat(alice.get(usage).ok().at("/days/0/usage/write_requests").asLong())
+                .isEqualTo(1);
+        Await.until("the report is applied", () -> {
+            cluster.node("us-1").router().reportUsage();
+            return alice.get("/v2/billing/statement")
+                            .json()
+                            .at("/owners/0/usage/requests")
+                            .asLong()
+                    == 1;
+        });
         Path key = Files.writeString(keys.resolve("key"), "alice-key");
         Function<String, String> meridian = words -> CommandLines.run(Stream.concat(
                                 Stream.of(words.split(" ", -1)),
