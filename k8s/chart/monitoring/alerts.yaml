@@ -77,10 +77,11 @@ groups:
         annotations:
           summary: The certificate of {{ $labels.instance }} expires in less than two weeks.
           runbook_url: docs/runbooks.md#a-certificate-that-ends
-      # A cache is full by design.
+      # A cache is full by design, and so is a node whose databases can sleep.
       - alert: MeridianMemoryNearlyFull
         expr: >-
-          meridian_memory_used_bytes / meridian_memory_max_bytes > 0.9
+          (meridian_memory_used_bytes - meridian_memory_reclaimable_bytes or meridian_memory_used_bytes)
+          / meridian_memory_max_bytes > 0.9
           unless sum without (group) (rate(meridian_evicted_keys_total[1h])) > 0
         for: 15m
         labels: {severity: warning}

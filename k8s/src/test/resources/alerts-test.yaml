@@ -183,8 +183,11 @@ tests:
               summary: The certificate of a expires in less than two weeks.
               runbook_url: docs/runbooks.md#a-certificate-that-ends
 
-  - name: memory is nearly full, and b is a cache
+  - name: memory is nearly full, b is a cache, and the databases of c can sleep
     input_series:
+      - {series: 'meridian_memory_used_bytes{instance="c"}', values: 95x40}
+      - {series: 'meridian_memory_reclaimable_bytes{instance="c"}', values: 60x40}
+      - {series: 'meridian_memory_max_bytes{instance="c"}', values: 100x40}
       - {series: 'meridian_memory_used_bytes{instance="a"}', values: 89x10 91x30}
       - {series: 'meridian_memory_used_bytes{instance="b"}', values: 99x40}
       - {series: 'meridian_memory_max_bytes{instance="a"}', values: 100x40}
