@@ -9,6 +9,7 @@ import io.meridian.bench.scale.HugeCommand;
 import io.meridian.bench.scale.RestartCommand;
 import io.meridian.bench.scale.ScaleCommand;
 import io.meridian.bench.scale.WaitingCommand;
+import io.meridian.bench.tenants.TenantsCommand;
 import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
             HugeCommand.class,
             RestartCommand.class,
             WaitingCommand.class,
+            TenantsCommand.class,
             JmhCommand.class
         })
 public final class BenchMain implements Runnable {
@@ -56,6 +58,7 @@ public final class BenchMain implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing command: compare, geo, groups, scale, huge, restart, waiting or jmh");
+                spec.commandLine(),
+                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants or jmh");
     }
 }

@@ -38,13 +38,25 @@ public final class Http {
 
     /** Submits an operation once, to an admin port that requires no authentication. */
     public static Response submit(int port, String operation) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create("http://" + Target.HOST + ":" + port + "/" + operation)
-                        .toURL()
-                        .openConnection();
+        return send(port, "POST", operation);
+    }
+
+    /** Reads a page, such as {@code metrics}, from such a port; throws IOException unless the status is 200. */
+    public static String get(int port, String page) throws IOException {
+        Response response = send(port, "GET", page);
+        if (response.status() != HttpURLConnection.HTTP_OK) {
+            throw new IOException("GET /" + page + " returned status " + response.status());
+        }
+        return response.text();
+    }
+
+    private static Response send(int port, String method, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) URI.create("http://" + Target.HOST + ":" + port + "/" + path)
+                .toURL()
+                .openConnection();
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(OPERATION_TIMEOUT_MILLIS);
-        connection.setRequestMethod("POST");
+        connection.setRequestMethod(method);
         connection.setRequestProperty("Authorization", "Bearer none");
         int status = connection.getResponseCode();
         try (InputStream body = status < HttpURLConnection.HTTP_BAD_REQUEST

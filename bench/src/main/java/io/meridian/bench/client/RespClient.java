@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
 
 /** A blocking RESP2 client for ASCII arguments, on one connection. Not thread-safe. */
 public final class RespClient implements AutoCloseable {
@@ -99,7 +100,10 @@ public final class RespClient implements AutoCloseable {
             String line = line();
             switch (line.charAt(0)) {
                 case '*' -> open += Math.max(0, Long.parseLong(line, 1, line.length(), 10));
-                case '$' -> in.skipNBytes(Math.max(0, 2 + Long.parseLong(line, 1, line.length(), 10)));
+                case '$' -> {
+                    long length = Long.parseLong(line, 1, line.length(), 10);
+                    in.skipNBytes(length < 0 ? 0 : length + 2);
+                }
                 case '-' -> throw new IOException(command + " failed: " + line.substring(1));
                 default -> {} // a single-line reply
             }
@@ -108,6 +112,12 @@ public final class RespClient implements AutoCloseable {
 
     /** Runs {@code count} commands in pipelines of 100; throws IOException for an error reply. */
     public void callAll(long count, LongFunction<List<String>> command) throws IOException {
+        callAll(count, command, (_, _) -> {});
+    }
+
+    /** Runs the commands likewise, and passes on each reply with its command's number. */
+    public void callAll(long count, LongFunction<List<String>> command, ObjLongConsumer<Optional<String>> replies)
+            throws IOException {
         for (long first = 0; first < count; first += BATCH) {
             long end = Math.min(count, first + BATCH);
             for (long i = first; i < end; i++) {
@@ -115,7 +125,7 @@ public final class RespClient implements AutoCloseable {
             }
             out.flush();
             for (long i = first; i < end; i++) {
-                reply("a pipelined command");
+                replies.accept(reply("a pipelined command"), i);
             }
         }
     }

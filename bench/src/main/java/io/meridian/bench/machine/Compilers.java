@@ -25,7 +25,7 @@ public final class Compilers {
     /**
      * The end of the names "C1 CompilerThread0" and "C2 CompilerThread0" after Linux truncates them to 15 characters.
      */
-    private static final String THREAD_NAME_END = " CompilerThre)";
+    static final String THREAD_NAME_END = " CompilerThre)";
 
     private static final double TICKS_PER_SECOND = 100;
 

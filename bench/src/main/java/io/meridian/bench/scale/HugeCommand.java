@@ -4,6 +4,7 @@ package io.meridian.bench.scale;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
 import io.meridian.bench.docs.MarkedSection;
+import io.meridian.bench.load.SteadyReads;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.MeasuringOptions;
 import io.meridian.bench.machine.NoisyMachineException;
@@ -166,7 +167,7 @@ public final class HugeCommand implements Callable<Integer> {
         Results results = new Results();
         List<SteadyReads> readers = new ArrayList<>();
         for (String level : LEVELS) {
-            readers.add(SteadyReads.start(target.withConsistency(level)));
+            readers.add(SteadyReads.start(target.withConsistency(level), HugeValues.smallKey(1)));
         }
         Thread.sleep(LEAD); // let the reads run first, so that connection setup is not measured
         readers.forEach(SteadyReads::startRecording);

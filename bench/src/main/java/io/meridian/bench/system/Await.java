@@ -4,13 +4,13 @@ package io.meridian.bench.system;
 import java.time.Duration;
 
 /** Polls servers until a condition holds. */
-final class Await {
+public final class Await {
     private static final long POLL_MILLIS = 5;
 
     private Await() {}
 
     /** A condition that may throw while a server is starting; an exception counts as "not yet". */
-    interface Condition {
+    public interface Condition {
         boolean holds() throws Exception;
     }
 
@@ -18,7 +18,7 @@ final class Await {
      * Returns once the condition holds. Throws IllegalStateException with the last failure on timeout, and immediately
      * rethrows the exception for a server that has exited.
      */
-    static void until(String what, Duration timeout, Condition condition) throws InterruptedException {
+    public static void until(String what, Duration timeout, Condition condition) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         Exception last = null;
         while (System.nanoTime() < deadline) {

@@ -41,6 +41,8 @@ public final class MeridianRegion implements AutoCloseable {
     private final Network network;
     // The number of groups in the home region, each with one database.
     private final int groups;
+    // The "management" setting; empty if the nodes serve no management API.
+    private final String management;
 
     /** The network between regions. */
     @FunctionalInterface
@@ -57,6 +59,7 @@ public final class MeridianRegion implements AutoCloseable {
         private final int rest = Ports.next();
         private final int peer = Ports.next();
         private final int admin = Ports.next();
+        private final int console = Ports.next();
         private ServerProcess process;
 
         // The process is set before the node is published.
@@ -83,6 +86,11 @@ public final class MeridianRegion implements AutoCloseable {
             return admin;
         }
 
+        /** The port of the management API; open only in a region from {@link #startManaged}. */
+        public int consolePort() {
+            return console;
+        }
+
         public int restPort() {
             return rest;
         }
@@ -93,10 +101,18 @@ public final class MeridianRegion implements AutoCloseable {
     }
 
     private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network) {
-        this(launcher, folder, javaOpts, nodes, network, 1);
+        this(launcher, folder, javaOpts, nodes, network, 1, "");
     }
 
-    private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network, int groups) {
+    private MeridianRegion(
+            Path launcher,
+            Path folder,
+            String javaOpts,
+            List<Node> nodes,
+            Network network,
+            int groups,
+            String management) {
+        this.management = management;
         this.groups = groups;
         this.launcher = launcher;
         this.folder = folder;
@@ -166,7 +182,28 @@ public final class MeridianRegion implements AutoCloseable {
                         javaOpts,
                         newNodes(HOME, nodes),
                         (_, _, port) -> port,
-                        groups),
+                        groups,
+                        ""),
+                false);
+    }
+
+    /**
+     * Starts only the home region, with nodes that serve the management API.
+     *
+     * @param management the value of the setting {@code management}, as a YAML flow mapping
+     */
+    public static MeridianRegion startManaged(
+            int voters, String management, Path launcher, Path folder, String javaOpts)
+            throws IOException, InterruptedException {
+        return start(
+                new MeridianRegion(
+                        launcher,
+                        folder.toAbsolutePath(),
+                        javaOpts,
+                        newNodes(HOME, voters),
+                        (_, _, port) -> port,
+                        1,
+                        management),
                 false);
     }
 
@@ -190,6 +227,7 @@ public final class MeridianRegion implements AutoCloseable {
                         region.configuration(node),
                         region.yaml(node)
                                 + region.extraDatabases()
+                                + (region.management.isEmpty() ? "" : "management: " + region.management + "\n")
                                 + (region.voters().size() == 1 ? LONG_REQUEST_TIMEOUT : ""));
             }
             if (hasCertificates) {
@@ -218,7 +256,7 @@ public final class MeridianRegion implements AutoCloseable {
             cluster: bench
             node: %s
             data: %s
-            listen: {resp: "127.0.0.1:%d", rest: "127.0.0.1:%d", peer: "127.0.0.1:%d", admin: "127.0.0.1:%d"}
+            listen: {resp: "127.0.0.1:%d", rest: "127.0.0.1:%d", peer: "127.0.0.1:%d", admin: "127.0.0.1:%d"%s}
             regions:
             %s
             databases:
@@ -233,6 +271,7 @@ public final class MeridianRegion implements AutoCloseable {
                         node.rest,
                         node.peer,
                         node.admin,
+                        management.isEmpty() ? "" : ", console: \"127.0.0.1:" + node.console + '"',
                         nodes.stream()
                                 .map(each -> each.region)
                                 .distinct()
@@ -322,6 +361,11 @@ public final class MeridianRegion implements AutoCloseable {
         for (Node node : nodes) {
             awaitValue(node, "mark", mark);
         }
+    }
+
+    /** Throws an exception with the tail of its log if a node has exited. */
+    public void requireAlive() {
+        nodes.forEach(node -> node.process.requireAlive());
     }
 
     /** Stops a node gracefully. */

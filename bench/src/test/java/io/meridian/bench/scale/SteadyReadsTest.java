@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.bench.Needs;
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.load.SteadyReads;
 import io.meridian.bench.system.RedisServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class SteadyReadsTest {
         Needs.program("redis-server");
         try (RedisServer redis = RedisServer.start("redis-server", List.of(), "everysec", folder);
                 RespClient client = RespClient.open(redis.target(), TIMEOUT)) {
-            SteadyReads reads = SteadyReads.start(redis.target());
+            SteadyReads reads = SteadyReads.start(redis.target(), "key");
             reads.startRecording();
             client.run("CLIENT", "PAUSE", Integer.toString(PAUSE_MILLIS));
             // This returns when the pause ends.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.scale;
+package io.meridian.bench.load;
 
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
@@ -19,25 +19,27 @@ import org.HdrHistogram.Histogram;
  * <p>Latency counts from when a read was due, even if the previous read delayed sending it. This avoids coordinated
  * omission, where a one-second stall would count as a single slow read.
  */
-final class SteadyReads {
+public final class SteadyReads {
     /** The number of connections: enough for every event loop of a node to have some. */
-    static final int CLIENTS = 8;
+    public static final int CLIENTS = 8;
     /** The reads per second on each connection. */
-    static final int RATE = 50;
+    public static final int RATE = 50;
 
     private static final long PAUSE_NANOS = 1_000_000_000L / RATE;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String KEY = HugeValues.smallKey(1);
 
+    private final String key;
     private final List<CompletableFuture<Histogram>> clients = new ArrayList<>();
     private volatile long from = Long.MAX_VALUE;
     private volatile long until = Long.MAX_VALUE;
 
-    private SteadyReads() {}
+    private SteadyReads(String key) {
+        this.key = key;
+    }
 
-    /** Starts reading at the target's consistency level. */
-    static SteadyReads start(Target target) throws IOException {
-        SteadyReads reads = new SteadyReads();
+    /** Starts reading a key at the target's consistency level. */
+    public static SteadyReads start(Target target, String key) throws IOException {
+        SteadyReads reads = new SteadyReads(key);
         Executor threads = task -> Thread.ofPlatform().daemon().start(task);
         for (int i = 0; i < CLIENTS; i++) {
             // Stagger the clients.
@@ -56,7 +58,7 @@ final class SteadyReads {
                     LockSupport.parkNanos(early);
                 }
                 boolean counts = due >= from;
-                var _ = client.call("GET", KEY);
+                var _ = client.call("GET", key);
                 if (counts) {
                     latencies.recordValue(System.nanoTime() - due);
                 }
@@ -68,12 +70,12 @@ final class SteadyReads {
     }
 
     /** Starts recording, for reads that are due from now on. */
-    void startRecording() {
+    public void startRecording() {
         from = System.nanoTime();
     }
 
     /** Stops once all reads already due are answered, and returns their latencies in nanoseconds. */
-    Histogram stop() throws InterruptedException {
+    public Histogram stop() throws InterruptedException {
         until = System.nanoTime();
         Histogram all = new Histogram(3);
         for (CompletableFuture<Histogram> client : clients) {
