@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
-import java.util.regex.Pattern;
 
 /** The format of cluster, region, node and database names. User names may also contain underscores. */
 public final class Names {
@@ -13,13 +12,20 @@ public final class Names {
     public static final String USER_EXPECTED = "a name of 1 to 63 lower-case letters, digits, hyphens and underscores"
             + " that starts and ends with a letter or digit";
 
-    // A DNS label: names become host names, metric labels, folder names and parts of user names ("name+level").
-    private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    private static final int LENGTH_MAX = 63;
 
     private Names() {}
 
+    /** A DNS label: names become host names, metric labels, folder names and parts of user names ("name+level"). */
     public static boolean isName(String text) {
-        return LABEL.matcher(text).matches();
+        int last = text.length() - 1;
+        for (int i = 0; i <= last; i++) {
+            char c = text.charAt(i);
+            if (!(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9') && (c != '-' || i == 0 || i == last)) {
+                return false;
+            }
+        }
+        return last >= 0 && last < LENGTH_MAX;
     }
 
     public static boolean isUserName(String text) {

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * What this node's replicas know better than its copy of the records: that copy is stale if the node was down while the
@@ -136,14 +135,24 @@ final class LocalCopies implements AutoCloseable {
     }
 
     boolean isDropped(int id) {
-        return id >= 0 && watches.values().stream().anyMatch(watch -> watch.dropped.get(id));
+        for (Watch watch : watches.values()) {
+            if (id >= 0 && watch.dropped.get(id)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The copies that were ahead of the record at the last scan. */
     List<DatabaseRecord> aheadOf(int id) {
-        return watches.values().stream()
-                .flatMap(watch -> Stream.ofNullable(watch.ahead.get(id)))
-                .toList();
+        List<DatabaseRecord> copies = new ArrayList<>();
+        for (Watch watch : watches.values()) {
+            DatabaseRecord copy = watch.ahead.get(id);
+            if (copy != null) {
+                copies.add(copy);
+            }
+        }
+        return copies;
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,10 +168,13 @@ public final class Reconciler implements AutoCloseable {
         IntConsumer held =
                 id -> suspect(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
         List<GroupView> views = groups.views();
+        Set<String> existing = groups.topology().groups().stream()
+                .map(known -> known.id().toString())
+                .collect(Collectors.toSet());
         hashes.forEach((id, hash) -> {
             if (records.known(id)
                     .filter(known -> known.hash() == hash
-                            && groups.exists(
+                            && existing.contains(
                                     groups.layoutOf(known.database(), views).main()))
                     .isEmpty()) {
                 held.accept(id);
@@ -183,11 +187,11 @@ public final class Reconciler implements AutoCloseable {
                 .ifPresent(route -> route.view().ownerships().keySet().stream()
                         .filter(records::isGone)
                         .forEach(held::accept));
-        suspectMissing(group, hashes.keySet(), views);
+        suspectMissing(group, hashes.keySet(), existing, views);
     }
 
     /** Finds the databases that a group should have opened, or that no group has. */
-    private void suspectMissing(String group, Set<Integer> open, List<GroupView> views) {
+    private void suspectMissing(String group, Set<Integer> open, Set<String> existing, List<GroupView> views) {
         boolean reportsHomeless = group.equals(groups.metadataGroup());
         for (DatabaseRecords.Known known : records.known()) {
             int id = known.record().getId();
@@ -195,7 +199,7 @@ public final class Reconciler implements AutoCloseable {
                 continue;
             }
             Layout layout = groups.layoutOf(known.database(), views);
-            if (known.record().getState() != State.ACTIVE || (reportsHomeless && !groups.exists(layout.main()))) {
+            if (known.record().getState() != State.ACTIVE || (reportsHomeless && !existing.contains(layout.main()))) {
                 suspect(id, Set.of(), GRACE_NANOS);
             } else if (layout.has(group)) {
                 suspect(id, Set.of(), 0);

@@ -14,7 +14,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +48,7 @@ public record AclUser(
     private static final Reply.Failure TOO_MANY_RULES =
             new Reply.Failure("ERR a user has at most " + RULES_MAX + " rules, and 64 KiB of them");
 
-    private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
+    private static final int DIGEST_CHARS = 64;
     private static final String INVALID_DIGEST =
             "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
 
@@ -217,7 +216,13 @@ public record AclUser(
 
     /** Whether a text is a SHA-256 in lower-case hex. */
     public static boolean isDigest(String text) {
-        return DIGEST.matcher(text).matches();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (!(c >= '0' && c <= '9') && !(c >= 'a' && c <= 'f')) {
+                return false;
+            }
+        }
+        return text.length() == DIGEST_CHARS;
     }
 
     private static String digestIn(Bytes text) {
