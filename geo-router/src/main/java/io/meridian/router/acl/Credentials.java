@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -333,6 +334,9 @@ public final class Credentials {
             return Optional.empty();
         }
         Bytes name = Bytes.of(before.user());
+        if (isPasswordReset(before, now, name)) {
+            return Optional.empty();
+        }
         // As in Redis, disabling a user does not affect its existing connections.
         return Optional.ofNullable(now.all().get(name))
                 .filter(user ->
@@ -343,6 +347,19 @@ public final class Credentials {
     /** Whether the user has another token now. Its other passwords may have been set by whoever had the old one. */
     private static boolean isRotated(Access before, Database now) {
         return !tokenOf(before.definition(), before.user()).equals(tokenOf(now, before.user()));
+    }
+
+    /**
+     * Whether the client used a password from ACL SETUSER that a rotation has cleared. The database's group does that
+     * after the record has changed, so the client may have logged in when the new token was already known.
+     */
+    private static boolean isPasswordReset(Access before, DatabaseUsers.Snapshot now, Bytes name) {
+        AclUser user = now.all().get(name);
+        return now.isKnown()
+                && now.database().isManaged()
+                && user != null
+                && now.changed().find(name, Map.of()).isEmpty()
+                && !accepts(user, before.digest());
     }
 
     private static Optional<AccessToken> tokenOf(Database database, String name) {

@@ -13,6 +13,7 @@ import io.meridian.engine.Errors;
 import io.meridian.metadata.DatabaseToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
+import io.meridian.server.node.CatalogParts;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -22,8 +23,10 @@ import io.meridian.server.testing.RunningCluster;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -68,6 +71,26 @@ final class ManagedDatabasesIT {
             assertThat(rest.send("[\"GET\",\"k\"]", Map.of()).body()).isEqualTo("{\"result\":\"v\"}");
         }
         assertThat(tenants.on("eu-1").tokensOf(shop.record()).standard()).hasValue(shop.token());
+    }
+
+    @Test
+    void aClientThatLogsInBetweenTheStepsOfARotationIsDisconnected() {
+        Tenant tenant = tenants.create("us-1", "two-steps");
+        try (Client owner = tenants.client("us-1", tenant)) {
+            assertThat(owner.run("ACL SETUSER default >backdoor")).isEqualTo("OK");
+        }
+        DatabaseRecord.Builder next =
+                tenant.record().toBuilder().setRevision(tenant.record().getRevision() + 1);
+        new TokenIssuer(Optional.empty()).issue(next);
+        CatalogParts node = cluster.node("us-1").catalog();
+        node.records().change(batch -> DatabaseRecords.write(batch, next.build()));
+
+        try (Client intruder = Client.open("i", cluster.resp("us-1"), 3, tenant.name() + "/default", "backdoor")) {
+            assertThat(intruder.run("PING")).isEqualTo("PONG");
+            new GroupCopies(node.groups()).open(next.build(), List.of(next.getFirstGroup()), new HashMap<>());
+
+            awaitDisconnected(intruder);
+        }
     }
 
     @Test
