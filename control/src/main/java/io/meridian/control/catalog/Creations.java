@@ -124,9 +124,10 @@ final class Creations {
     private Optional<ManagedDatabases.Issued> repetitionOf(RecordBatch batch, DatabaseRecord draft) {
         Optional<DatabaseRecord> holder =
                 DatabaseRecords.holderOfLabel(batch, draft).flatMap(id -> DatabaseRecords.read(batch, id));
-        if (holder.isEmpty() && records.size() >= databasesMax) {
-            throw Kind.CONFLICT.error("the cluster has reached its limit of " + databasesMax
-                    + " managed databases: delete some, or raise management.max-databases");
+        if (holder.isEmpty()
+                && records.size() >= databasesMax
+                && records.countUndeleted(Long.MAX_VALUE) >= databasesMax) {
+            throw limitReached();
         }
         if (holder.isPresent()
                 && (draft.getRequestId().isEmpty()
@@ -134,6 +135,22 @@ final class Creations {
             throw DatabaseRecords.labelTaken(draft);
         }
         return holder.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
+    }
+
+    private CatalogException limitReached() {
+        return Kind.CONFLICT.error("the cluster has reached its limit of " + databasesMax
+                + " managed databases: delete some, or raise management.max-databases");
+    }
+
+    /**
+     * Whether concurrent creations have taken the last places before this one's record was written. Counting afterwards
+     * keeps creations from conflicting on a counter.
+     */
+    private boolean exceedsLimit(int id) {
+        if (records.find(id).isEmpty()) {
+            store.sync();
+        }
+        return records.size() > databasesMax && records.countUndeleted(records.storedRevision(id)) > databasesMax;
     }
 
     private ManagedDatabases.Issued begin(DatabaseRecord draft, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
@@ -173,7 +190,7 @@ final class Creations {
         }
     }
 
-    /** Opens and activates a database. Empty if it was withdrawn, and may be created in another group. */
+    /** Opens and activates a database. Empty if it was withdrawn, and the creation should start again. */
     private Optional<DatabaseRecord> complete(DatabaseRecord record) {
         if (record.getState() == State.ACTIVE) {
             return Optional.of(record);
@@ -185,7 +202,7 @@ final class Creations {
         GroupCopies.Survey opened;
         Optional<DatabaseRecord> completed;
         try {
-            if (!allocator.accepts(record)) {
+            if (exceedsLimit(record.getId()) || !allocator.accepts(record)) {
                 return repairs.withdraw(record.getId());
             }
             opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());

@@ -147,6 +147,18 @@ public final class DatabaseRecords {
         return byUuid.size();
     }
 
+    /** Counts the active databases, and those whose creation began at or before a revision of the store. */
+    long countUndeleted(long revision) {
+        return all().filter(record -> record.getState() == State.ACTIVE
+                        || (record.getState() == State.CREATING && storedRevision(record.getId()) <= revision))
+                .count();
+    }
+
+    /** The revision of the store at which a record last changed; 0 if there is no such record. */
+    long storedRevision(int id) {
+        return store.get(RECORD + id).map(StoredRecord::revision).orElse(0L);
+    }
+
     /** How many databases were created in a group, wherever they are now. */
     int countCreatedIn(GroupId group) {
         return countByFirstGroup.getOrDefault(group.toString(), 0);
@@ -155,13 +167,18 @@ public final class DatabaseRecords {
     /** Whether a database has been deleted, or is being deleted. */
     public boolean isDeleted(int id) {
         // In this order, because the bit is set before the record goes.
-        return find(id).filter(record -> record.getState() == State.DELETING).isPresent() || isGone(id);
+        Known known = byId.get(id);
+        return (known != null && known.record().getState() == State.DELETING) || isGone(id);
     }
 
     /** Whether a database's deletion is complete. */
     boolean isGone(int id) {
-        return id >= 0
-                && bitsOf(store.get(deletedKey(id)).map(StoredRecord::value)).get(id % PAGE_IDS);
+        StoredRecord page = id < 0 ? null : store.get(deletedKey(id)).orElse(null);
+        int bit = id % PAGE_IDS;
+        // The layout of BitSet.toByteArray.
+        return page != null
+                && bit / Byte.SIZE < page.value().size()
+                && (page.value().byteAt(bit / Byte.SIZE) & (1 << (bit % Byte.SIZE))) != 0;
     }
 
     /** The deleted ids of adopted databases. */

@@ -18,9 +18,14 @@ import io.meridian.server.testing.Tenants.Tenant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -219,6 +224,32 @@ final class CatalogOutageIT {
                     .isZero();
             assertThat(cluster.replica("eu-1", "eu").moveSource().size(tenant.id()))
                     .isZero();
+        }
+    }
+
+    @Test
+    void concurrentCreationsKeepTheLimit() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(1).with("management: {max-databases: 3}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            tenants.create("us-1", "first");
+            ManagedDatabases databases = tenants.on("us-1");
+            int racers = 8;
+            // Each has found room before any has written its record.
+            Phaser checked = new Phaser(racers);
+            List<Future<?>> creations = new ArrayList<>();
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (int i = 0; i < racers; i++) {
+                    DatabaseRecord draft = Tenants.draft("racer-" + i, "us").build();
+                    creations.add(threads.submit(() -> databases.create(
+                            draft, "", (_, _) -> checked.awaitAdvance(checked.arriveAndDeregister()))));
+                }
+            }
+
+            assertThat(databases.list(Tenants.OWNER)).hasSize(3);
+            assertThat(creations.stream().filter(creation -> creation.state() == Future.State.FAILED))
+                    .hasSize(racers - 2)
+                    .allSatisfy(failed -> assertThat(failed.exceptionNow()).hasMessageContaining("max-databases"));
         }
     }
 
