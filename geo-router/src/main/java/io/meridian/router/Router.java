@@ -11,6 +11,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.Credentials;
+import io.meridian.router.acl.LostNonces;
 import io.meridian.router.acl.NonceSweeps;
 import io.meridian.router.acl.UsersFromLeader;
 import io.meridian.router.common.Environment;
@@ -71,6 +72,7 @@ public final class Router {
     private final RequestBudget requestBudget;
     private final UsersFromLeader usersFromLeader;
     private final NonceSweeps nonceSweeps;
+    private final LostNonces lostNonces;
     private final Metering metering;
     private final NodeTraffic traffic = new NodeTraffic();
     private final NodeRequests nodeRequests;
@@ -164,6 +166,7 @@ public final class Router {
                 processId);
         this.feedSender = new FeedSender(context, routeTable, catalog, interests);
         this.nonceSweeps = new NonceSweeps(context, catalog, layouts, routeTable, peers);
+        this.lostNonces = new LostNonces(context, layouts);
         this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
         this.metering = new Metering(context, catalog, layouts, peers, quotas, traffic, processId);
         this.nodeRequests = new NodeRequests(context, routeTable, sessions, peers::call, reports, reporterId);
@@ -263,6 +266,10 @@ public final class Router {
 
     public NonceSweeps nonceSweeps() {
         return nonceSweeps;
+    }
+
+    public LostNonces lostNonces() {
+        return lostNonces;
     }
 
     public NodeRequests nodeRequests() {

@@ -51,6 +51,11 @@ public final class Catalog {
         CompletableFuture<Boolean> refresh();
 
         boolean isDeleted(int id);
+
+        /** See {@link Catalog#predatesFailover}. */
+        default boolean predatesFailover() {
+            return false;
+        }
     }
 
     /** The identity of a client: a user of a database. */
@@ -115,6 +120,11 @@ public final class Catalog {
     /** Whether this node knows that the database with this id has been deleted, or is being deleted. */
     public boolean isDeleted(int id) {
         return source.isDeleted(id);
+    }
+
+    /** Whether the managed databases are from before a completed failover, and so may have revoked tokens. */
+    public boolean predatesFailover() {
+        return source.predatesFailover();
     }
 
     /** Adds a database, or replaces the one with its id. Throws if another database has its name or a token. */

@@ -182,7 +182,7 @@ class SignedRequestTest {
                     send("GET", "/ping", "", get("/ping").without(parameter).headers()), parameter + " is missing");
         }
         long now = System.currentTimeMillis() / 1_000;
-        for (long created : List.of(now - 61, now + 600, -999_999_999_999_999L)) {
+        for (long created : List.of(now - 61, now + 50, -999_999_999_999_999L)) {
             assertRefused(
                     send(
                             "GET",

@@ -73,6 +73,11 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
         return records.isDeleted(id) || local.isDropped(id);
     }
 
+    @Override
+    public boolean predatesFailover() {
+        return store.predatesFailover();
+    }
+
     private synchronized void recordsChanged(Set<Integer> ids) {
         boolean isNewHistory = !history.equals(store.history()) && !history.equals(History.NONE);
         history = store.history();
@@ -95,15 +100,20 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
         }
     }
 
-    /** Whether a record is certain to be later than what the catalog has. */
+    /** Whether a record is certain to be later than what the catalog has, or at least revokes its tokens. */
     private boolean isProgress(int id) {
         Optional<DatabaseRecord> served = catalog.find(id).flatMap(Database::record);
         return records.isDeleted(id)
                 || records.find(id)
-                        .filter(record -> served.isPresent()
-                                && record.getRevision() > served.get().getRevision()
-                                && record.getTokenGeneration() >= served.get().getTokenGeneration())
+                        .filter(record -> served.isPresent() && isLater(record, served.get()))
                         .isPresent();
+    }
+
+    /** Lost entries may have raised the served revision beyond that of a later rotation. */
+    private static boolean isLater(DatabaseRecord record, DatabaseRecord served) {
+        return record.getTokenGeneration() == served.getTokenGeneration()
+                ? record.getRevision() > served.getRevision()
+                : record.getTokenGeneration() > served.getTokenGeneration();
     }
 
     private synchronized void copiesChanged(Set<Integer> ids) {

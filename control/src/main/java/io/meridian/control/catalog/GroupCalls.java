@@ -13,6 +13,7 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
+import io.meridian.proto.Epoch;
 import io.meridian.router.Router;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalProposer;
@@ -22,9 +23,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the catalog's commands to groups, from any node. Thread-safe; its methods block, and throw
@@ -47,6 +51,8 @@ public final class GroupCalls {
     private final InternalReader reader;
     private final Deque<InternalProposer> idle = new ConcurrentLinkedDeque<>();
 
+    private volatile @Nullable GroupId metadataId;
+
     public GroupCalls(Router router) {
         this.router = router;
         this.reader = router.newProposer().newReader();
@@ -64,6 +70,20 @@ public final class GroupCalls {
     /** The name of the metadata group. */
     public String metadataGroup() {
         return topology().metadataGroup().id().toString();
+    }
+
+    /** The metadata group's epoch; cheap enough for every login. */
+    Epoch metadataEpoch() {
+        GroupId id = metadataId;
+        if (id == null) {
+            id = topology().metadataGroup().id();
+            metadataId = id;
+        }
+        return topology()
+                .findGroup(id)
+                .orElseGet(topology()::metadataGroup)
+                .lineage()
+                .getEpoch();
     }
 
     boolean exists(String group) {
@@ -175,12 +195,12 @@ public final class GroupCalls {
         }
     }
 
-    /** See {@link InternalReader#awaitReplicas}; returns early if the thread is interrupted. */
-    void awaitReplicas(Layout.Fence entry, Duration timeout) {
+    /** See {@link InternalReader#awaitOnDisk}. */
+    Set<String> awaitOnDisk(Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout) {
         try {
-            reader.awaitReplicas(entry, timeout);
+            return reader.awaitOnDisk(entry, known, isEnough, timeout);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+            throw CatalogException.interrupted(Kind.UNKNOWN);
         }
     }
 

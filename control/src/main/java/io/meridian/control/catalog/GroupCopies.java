@@ -38,9 +38,13 @@ final class GroupCopies {
     /**
      * The answers of a database's groups to one command.
      *
+     * @param entries the log entry of each answer
      * @param failures the groups that did not answer
      */
-    record Survey(Map<String, DatabaseStatus> statuses, Map<String, CatalogException> failures) {
+    record Survey(
+            Map<String, DatabaseStatus> statuses,
+            Map<String, Layout.Fence> entries,
+            Map<String, CatalogException> failures) {
         boolean isComplete() {
             return failures.isEmpty();
         }
@@ -130,7 +134,7 @@ final class GroupCopies {
             Map<String, CatalogException> down,
             Function<String, InternalProposer.Result> call,
             Function<KeyOwnership, Stream<String>> next) {
-        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>());
+        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         Set<String> seen = new HashSet<>();
         Queue<String> left = new ArrayDeque<>(first);
         for (String group = left.poll(); group != null; group = left.poll()) {
@@ -143,7 +147,9 @@ final class GroupCopies {
                 continue;
             }
             try {
-                DatabaseStatus status = DatabaseStatus.decoded(GroupCalls.bulkOf(call.apply(group)));
+                InternalProposer.Result answer = call.apply(group);
+                DatabaseStatus status = DatabaseStatus.decoded(GroupCalls.bulkOf(answer));
+                survey.entries().put(group, answer.entry());
                 survey.statuses().put(group, status);
                 Stream.ofNullable(status.ownership()).flatMap(next).forEach(left::add);
             } catch (CatalogException failed) {

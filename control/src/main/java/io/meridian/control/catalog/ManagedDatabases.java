@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,6 @@ public final class ManagedDatabases {
      * The settings of one node.
      *
      * @param tokenKey the digest of the key from which tokens are derived; empty for random tokens
-     * @param databasesMax concurrent creations may exceed it slightly
      * @param nodePolicy the eviction policy of configured databases that have none of their own
      */
     public record Settings(Optional<AccessToken> tokenKey, int databasesMax, EvictionPolicy nodePolicy) {}
@@ -211,27 +211,32 @@ public final class ManagedDatabases {
 
     /**
      * Gives the record's users new tokens, undoes what ACL commands have changed about them, and disconnects their
-     * clients. Users that ACL SETUSER has created are not affected.
+     * clients. Users that ACL SETUSER has created are not affected. Returns only once no failover after the loss of one region can undo it.
      *
      * @param alsoDo checks or changes other records in the same transaction
      */
     public Issued rotateTokens(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         Map<String, CatalogException> down = new HashMap<>();
         int id = beginChange(uuid, down);
-        Issued rotated = store.computeAfterSync(batch -> {
+        RecordStore.Revoked<Issued> revoked = store.beginRevocation(batch -> {
             DatabaseRecord.Builder record = readActive(batch, id, uuid).toBuilder();
             DatabaseTokens issued = tokens.issue(record);
             alsoDo.accept(record.build(), batch);
             // A full disk must not keep a leaked token valid.
             batch.markAsRelease();
-            batch.markAsRevocation();
             return new Issued(writeNext(batch, record), issued);
         });
+        Issued rotated = revoked.result();
         GroupCopies.Survey opened = copies.open(rotated.record(), copies.servingGroups(rotated.record()), down);
         if (!opened.isComplete()) {
             throw Kind.UNKNOWN.error("the tokens were replaced, but passwords that ACL SETUSER gave their users stay"
                     + " valid until the database's group is back: " + opened.reason());
         }
+        revoked.revocation().confirm();
+        // A failover of the database's group would bring back the passwords that ACL SETUSER gave these users.
+        opened.copies().keySet().stream()
+                .flatMap(group -> Stream.ofNullable(opened.entries().get(group)))
+                .forEach(entry -> new Revocation(groups, entry).confirm());
         return rotated;
     }
 
@@ -272,12 +277,19 @@ public final class ManagedDatabases {
     }
 
     /**
-     * Deletes a database for good, and returns once the groups that served it have dropped its data.
+     * Deletes a database for good, and returns once the groups that served it have dropped its data and no failover after the loss of one region can undo it.
      *
      * @param alsoDo checks or changes other records in the transaction that starts the deletion
      */
     public void delete(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
-        DatabaseRecord deleting = store.compute(batch -> {
+        store.sync();
+        store.revoke(
+                () -> deleteAfterSync(uuid, alsoDo),
+                failed -> failed instanceof CatalogException refused && refused.kind() == Kind.NOT_FOUND);
+    }
+
+    private void deleteAfterSync(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
+        RecordStore.Revoked<DatabaseRecord> revoked = store.beginRevocation(batch -> {
             DatabaseRecord record = records.find(uuid)
                     .flatMap(found -> DatabaseRecords.read(batch, found.getId()))
                     .filter(found -> found.getState() != State.CREATING)
@@ -286,9 +298,9 @@ public final class ManagedDatabases {
                 requireNotMoving(record);
                 alsoDo.accept(record, batch);
             }
-            batch.markAsRevocation();
             return DatabaseRecords.writeDeleting(batch, record);
         });
+        DatabaseRecord deleting = revoked.result();
         List<String> serving = copies.servingGroups(deleting);
         GroupCopies.Survey dropped;
         try {
@@ -299,6 +311,8 @@ public final class ManagedDatabases {
         if (serving.stream().anyMatch(dropped.failures()::containsKey)) {
             throw unfinishedDeletion(dropped.reason());
         }
+        // The record alone suffices: no node serves the database, and a group that loses the drop is told again.
+        revoked.revocation().confirm();
         try {
             if (dropped.isComplete()) {
                 repairs.forget(deleting.getId());

@@ -59,9 +59,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Declares that the batch revokes someone's access. Its commit then also waits, for a second at most, until all
-     * reachable replicas have it, so that no node accepts the old secret for long and a failover is unlikely to undo
-     * it.
+     * Declares that the batch revokes someone's access. Its commit then succeeds only once it would survive the loss of
+     * any one region, and otherwise reports an unknown outcome. See also {@link RecordStore#revoke}.
      */
     public void markAsRevocation() {
         revokesAccess = true;

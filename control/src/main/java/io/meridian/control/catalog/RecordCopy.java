@@ -25,7 +25,8 @@ final class RecordCopy {
     // Guarded by the monitor.
     private final List<Consumer<List<RecordStore.Change>>> listeners = new ArrayList<>();
     private volatile History history = History.NONE;
-    // Rises only after the listeners have run.
+    // These two change only after the listeners have run.
+    private volatile History publishedHistory = History.NONE;
     private volatile long revision;
     private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
 
@@ -47,6 +48,11 @@ final class RecordCopy {
 
     History history() {
         return history;
+    }
+
+    /** The history of the last update that all listeners have seen. */
+    History publishedHistory() {
+        return publishedHistory;
     }
 
     long revision() {
@@ -90,6 +96,7 @@ final class RecordCopy {
         });
         history = update.history();
         listeners.forEach(listener -> notify(listener, changes));
+        publishedHistory = update.history();
         revision = update.revision();
         CompletableFuture<Boolean> waiting = nextUpdate;
         nextUpdate = new CompletableFuture<>();

@@ -41,6 +41,9 @@ final class RecordFollower implements AutoCloseable {
     /** The least time between two fetches that clients cause with unknown tokens. */
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** The changes of this long share one fetch while the nearest replica replays what the copy already has. */
+    private static final Duration CATCH_UP_DELAY = Duration.ofMillis(100);
+
     /** After this many quick retries of a failed fetch, only the tick retries. */
     private static final int QUICK_RETRIES = 5;
 
@@ -50,6 +53,7 @@ final class RecordFollower implements AutoCloseable {
     private final RecordCopy copy;
     private final BackgroundThread thread = new BackgroundThread("records");
     private final Runnable followSoon = thread.coalesced(this::follow, Duration.ZERO);
+    private final Runnable followLater = thread.coalesced(this::follow, CATCH_UP_DELAY);
     private final RecordSaver saver;
 
     // These are guarded by the monitor.
@@ -65,6 +69,7 @@ final class RecordFollower implements AutoCloseable {
 
     private volatile boolean isBehind = true;
     private volatile boolean hasFetched;
+    private volatile boolean isAheadOfReplica;
 
     /** Loads the copy from the data directory. */
     RecordFollower(GroupCalls groups, RecordCopy copy, Path directory) {
@@ -84,7 +89,7 @@ final class RecordFollower implements AutoCloseable {
             unwatch.run();
             watched = view;
             int number = view instanceof Replica ? AclUsers.NUMBER : 0;
-            unwatch = view.whenChanged(OpenDatabases.SYSTEM_ID, number, RecordTable.CHANGED, followSoon);
+            unwatch = view.whenChanged(OpenDatabases.SYSTEM_ID, number, RecordTable.CHANGED, this::changed);
             isBehind = true;
         }
         if (mayHaveRecords()
@@ -93,12 +98,16 @@ final class RecordFollower implements AutoCloseable {
         }
     }
 
+    private void changed() {
+        (isAheadOfReplica ? followLater : followSoon).run();
+    }
+
     private Optional<GroupRoute> route() {
         return groups.route(groups.metadataGroup());
     }
 
     /** Nodes of earlier versions are not asked, because they do not know the query. */
-    private boolean mayHaveRecords() {
+    boolean mayHaveRecords() {
         return copy.revision() > 0 || groups.hasLevel(groups.metadataGroup());
     }
 
@@ -205,6 +214,9 @@ final class RecordFollower implements AutoCloseable {
         History history = copy.history();
         long from = copy.revision();
         Fetched first = fetchPage(from, isNewest);
+        if (!isNewest) {
+            isAheadOfReplica = first.history().equals(history) && first.page().revision() < from;
+        }
         boolean continues = first.history().equals(history)
                 && first.page().compactedRevision() <= from
                 && (!isNewest || first.page().revision() >= from);

@@ -6,6 +6,9 @@ import io.meridian.engine.Args;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.family.catalog.CatalogCommands;
+import io.meridian.engine.placement.Layout;
+import io.meridian.proto.Epoch;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.rpc.Backoff;
 import java.nio.file.Path;
@@ -19,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +42,6 @@ public final class RecordStore implements AutoCloseable {
 
     /** How long a commit waits for the nearest replica, before it asks the leader for its own change. */
     private static final long NEAREST_MILLIS = 50;
-
-    private static final Duration REVOCATION_WAIT = Duration.ofSeconds(1);
 
     private static final Backoff CONFLICT_BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(64));
 
@@ -92,6 +94,18 @@ public final class RecordStore implements AutoCloseable {
     /** The revision of the last change that the copy has. */
     public long revision() {
         return copy.revision();
+    }
+
+    /**
+     * Whether the metadata group has resumed after a failover, and the copy is still from before it. It may then lack
+     * revocations that were acknowledged, so it must not be used to let anyone in.
+     */
+    public boolean predatesFailover() {
+        Epoch epoch = groups.metadataEpoch();
+        return epoch.getNumber() != 0
+                && epoch.getSource().isEmpty()
+                && copy.publishedHistory().epoch() != epoch.getNumber()
+                && follower.mayHaveRecords();
     }
 
     History history() {
@@ -160,15 +174,17 @@ public final class RecordStore implements AutoCloseable {
      * record that the batch has read has changed.
      */
     public boolean commit(RecordBatch batch) {
-        if (batch.isEmpty()) {
-            return true;
-        }
+        return batch.isEmpty() || write(batch).isPresent();
+    }
+
+    /** Returns the batch's log entry; empty after a conflict. */
+    private Optional<Layout.Fence> write(RecordBatch batch) {
         Args line = batch.toLine();
         String group = groups.metadataGroup();
         groups.requireLevel(group);
         InternalProposer.Result result = groups.write(group, OpenDatabases.SYSTEM_ID, line);
         if (result.reply() instanceof Reply.Nil) {
-            return false;
+            return Optional.empty();
         }
         if (!(result.reply() instanceof Reply.Int(long revision))) {
             throw result.reply() instanceof Reply.Failure failure && failure.kind() == FailureKind.OOM
@@ -179,9 +195,46 @@ public final class RecordStore implements AutoCloseable {
             var _ = trySync();
         }
         if (batch.isRevocation()) {
-            groups.awaitReplicas(result.entry(), REVOCATION_WAIT);
+            Revocation revocation = new Revocation(groups, result.entry());
+            revocation.awaitReachable();
+            revocation.confirm();
         }
-        return true;
+        return Optional.of(result.entry());
+    }
+
+    /**
+     * Runs a request that revokes something. If it finds nothing to revoke, an earlier attempt may have done so with an
+     * unknown outcome, so its error stands only once all records are safe from the loss of a region. The caller has
+     * just synced.
+     *
+     * @param isNotFound whether the request's error says that there is nothing to revoke
+     */
+    public void revoke(Runnable request, Predicate<RuntimeException> isNotFound) {
+        History seen = copy.history();
+        try {
+            request.run();
+        } catch (RuntimeException failed) {
+            if (isNotFound.test(failed) && copy.revision() > 0) {
+                new Revocation(groups, latestEntry(seen)).confirm();
+            }
+            throw failed;
+        }
+    }
+
+    /** An entry at or after every change that the copy has shown in this history. */
+    private Layout.Fence latestEntry(History seen) {
+        InternalProposer.Result read;
+        try {
+            read = groups.read(
+                    groups.metadataGroup(), OpenDatabases.SYSTEM_ID, CatalogCommands.changesLine(copy.revision(), 0));
+        } catch (CatalogException failed) {
+            throw Kind.UNKNOWN.error(
+                    "the change is in effect, but cannot be confirmed: repeat the request; " + failed.getMessage());
+        }
+        if (!History.of(read.entry()).equals(seen)) {
+            throw Revocation.overtaken();
+        }
+        return read.entry();
     }
 
     private boolean awaitNearest(History history, long revision) {
@@ -221,12 +274,35 @@ public final class RecordStore implements AutoCloseable {
 
     /** Like {@link #compute}, for a caller that has just synced or committed. */
     <T> T computeAfterSync(Function<RecordBatch, T> transaction) {
+        return run(transaction).result();
+    }
+
+    /** A transaction's result, and its revocation, which the caller has yet to confirm. */
+    record Revoked<T>(T result, Revocation revocation) {}
+
+    /**
+     * Like {@link #computeAfterSync}, for a revocation with further steps that must not wait for other regions. If the
+     * transaction writes nothing, the revocation is that of an earlier attempt.
+     */
+    <T> Revoked<T> beginRevocation(Function<RecordBatch, T> transaction) {
+        History seen = copy.history();
+        Committed<T> committed = run(transaction);
+        Revocation revocation = new Revocation(groups, committed.entry().orElseGet(() -> latestEntry(seen)));
+        revocation.awaitReachable();
+        return new Revoked<>(committed.result(), revocation);
+    }
+
+    /** @param entry empty if the transaction wrote nothing */
+    private record Committed<T>(T result, Optional<Layout.Fence> entry) {}
+
+    private <T> Committed<T> run(Function<RecordBatch, T> transaction) {
         long deadlineNanos = groups.deadlineNanos();
         for (int conflicts = 0; ; conflicts++) {
             RecordBatch batch = newBatch();
             T result = transaction.apply(batch);
-            if (commit(batch)) {
-                return result;
+            Optional<Layout.Fence> entry = batch.isEmpty() ? Optional.empty() : write(batch);
+            if (batch.isEmpty() || entry.isPresent()) {
+                return new Committed<>(result, entry);
             }
             if (System.nanoTime() - deadlineNanos >= 0) {
                 throw Kind.UNAVAILABLE.error("too many other requests are changing the same record");

@@ -125,12 +125,13 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                     "leader-heard-seconds-ago");
             for (Group group : lost) {
                 requireLost(group, replicaReports);
-                plan(group, to, replicaReports, edit, losses);
+                plan(group, to, loader.agreedClockMicros() / 1_000, replicaReports, edit, losses);
             }
             Topology next = changeRequest.start(edit, replicaReports);
             if (changeRequest.isDryRun()) {
                 return Outcome.done("this would " + changeRequest.description() + ". " + MAY_BE_LOST
                                 + warnings(next, lost, replicaReports, loader.memoryBytesMax())
+                                + lines(isMetadataLost ? silentRegions(replicaReports) : Stream.empty())
                                 + lines(new MoveRisks(next, lost, replicaReports).of(databases).stream()))
                         .with(losses);
             }
@@ -168,6 +169,24 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .map(underWay -> "a move is in progress, and its switch may be lost too: " + underWay.getDescription());
         return lines(Stream.of(move, TopologyChanges.memoryShortage(next, replicaReports, memoryBytesMax))
                 .flatMap(Optional::stream));
+    }
+
+    /** An acknowledged revocation is in one region besides the lost one, and that may be a region that is silent. */
+    private static Stream<String> silentRegions(ReplicaReports replicaReports) {
+        Topology topology = replicaReports.topology();
+        Group group = topology.metadataGroup();
+        Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
+        Map<RegionId, Integer> margins = new TreeMap<>();
+        for (NodeId node : group.nodes()) {
+            topology.regionOf(node.name())
+                    .filter(region -> !region.equals(group.home()))
+                    .ifPresent(region -> margins.merge(region, copies.containsKey(node) ? 1 : -1, Integer::sum));
+        }
+        return margins.entrySet().stream()
+                .filter(margin -> margin.getValue() <= 0)
+                .map(margin -> "too few replicas of the metadata group respond in region " + margin.getKey()
+                        + ": DELETED DATABASES, OLD TOKENS AND REVOKED KEYS MAY COME BACK if only that region has "
+                        + "their revocation. Wait for it if you can");
     }
 
     private static String lines(Stream<String> lines) {
@@ -223,7 +242,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
     }
 
     /** Adds a group's failover to the edit, and a row about its possible loss to the table. */
-    static void plan(Group group, RegionId to, ReplicaReports replicaReports, TopologyEdit edit, Table losses)
+    static void plan(
+            Group group, RegionId to, long nowMillis, ReplicaReports replicaReports, TopologyEdit edit, Table losses)
             throws RefusedException {
         Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
         // The most up-to-date log, as in an election (Raft §5.4.1); on a tie, one that is already in the new home
@@ -244,6 +264,7 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 Epoch.newBuilder()
                         .setSource(best.getKey().name())
                         .addAllTerms(terms)
+                        .setStartedMillis(nowMillis)
                         .build());
         long index = terms.getFirst().getIndex();
         long committed = replicaReports

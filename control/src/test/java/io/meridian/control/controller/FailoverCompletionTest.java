@@ -137,7 +137,7 @@ final class FailoverCompletionTest {
         TopologyEdit edit = new TopologyEdit(seed);
         Table losses = new Table("group", "source", "entry", "missing", "whole", "heard");
 
-        Failover.plan(seed.group(LOST), new RegionId("ap"), replicaReports, edit, losses);
+        Failover.plan(seed.group(LOST), new RegionId("ap"), 0, replicaReports, edit, losses);
 
         assertThat(edit.now().group(LOST).voters()).containsExactlyInAnyOrder(new NodeId("b"), new NodeId("c"));
         assertThat(losses.text()).contains("3600");

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * dropped is closed: nothing that was created in it is accepted again. Changed under the group's exclusive lock.
  */
 public final class NonceTable {
-    /** How far a signature's creation time may be from a node's clock, in either direction. */
+    /** How far a signature's creation time may be behind a node's clock. */
     public static final long WINDOW_SECONDS = 60;
 
     /** Enough for 1,600 requests a second with the whole window, and for 9,000 with the shortest. */

@@ -28,6 +28,9 @@ final class CatalogRefreshes {
     static final Reply.Failure UNREACHABLE = FailureKind.LOADING.failure(
             "this node does not know the database, and cannot reach the metadata group to look it up");
 
+    private static final Reply.Failure BEFORE_FAILOVER = FailureKind.LOADING.failure(
+            "this node's databases are from before a failover, and it cannot reach the metadata group to update them");
+
     /** Beyond this the oldest refresh is forgotten, and its login waits for another. */
     private static final int CREDENTIALS_MAX = 10_000;
 
@@ -66,7 +69,14 @@ final class CatalogRefreshes {
      * @param database the managed database that the credential claims to open; empty if it claims none
      */
     Optional<Access> lookUp(String credential, OptionalInt database, Supplier<Optional<Access>> lookup) {
+        // Read before the lookup, which may otherwise have seen the older catalog.
+        boolean isSuspect = catalog.predatesFailover();
         Optional<Access> found = lookup.get();
+        if (isSuspect && found.filter(access -> access.definition().isManaged()).isPresent()) {
+            Outcome refreshed = outcomeFor(credential);
+            throw new CommandException(
+                    refreshed == null || refreshed.isCurrent ? RouterErrors.LOOKUP_PENDING : BEFORE_FAILOVER);
+        }
         if (found.isPresent() || database.isEmpty() || catalog.isDeleted(database.getAsInt())) {
             return found;
         }

@@ -14,10 +14,13 @@ import io.meridian.rpc.Broadcast;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the node's own queries on any group, with one attempt each. Safe for any thread that may block. */
@@ -89,22 +92,52 @@ public final class InternalReader {
     }
 
     /**
-     * Waits until the other nodes with a replica have applied an entry or are known to be down, or until the timeout.
+     * Asks a group's replicas, including this node's, whether they have applied an entry and synced it to disk. Waits
+     * until all have answered or are known to be down, until enough have confirmed, or until the timeout.
+     *
+     * @param known the nodes that need not be asked; they are part of the result
+     * @param isEnough is called on any thread, and must not block
      */
-    public void awaitReplicas(Layout.Fence entry, Duration timeout) throws InterruptedException {
+    public Set<String> awaitOnDisk(
+            Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout)
+            throws InterruptedException {
         Peers.AwaitedEntry awaited =
-                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), entry.epoch(), entry.index(), false);
-        List<String> others = topology().findGroup(GroupId.parse(entry.group())).stream()
+                new Peers.AwaitedEntry(entry.group(), entry.incarnation(), entry.epoch(), entry.index(), true);
+        Set<String> holders = ConcurrentHashMap.newKeySet();
+        holders.addAll(known);
+        List<String> asked = topology().findGroup(GroupId.parse(entry.group())).stream()
                 .flatMap(group -> group.nodes().stream())
                 .map(NodeId::name)
-                .filter(node -> !node.equals(context.self()))
+                .filter(node -> !known.contains(node))
                 .toList();
-        var _ = Broadcast.send(others, node -> {
-                    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-                    peers.whenApplied(node, awaited, () -> answer.complete(true), () -> answer.complete(false));
-                    return answer;
-                })
-                .await(timeout);
+        CountDownLatch ended = new CountDownLatch(1);
+        var _ = Broadcast.send(
+                        asked,
+                        node -> hasOnDisk(node, awaited, timeout)
+                                .thenApply(has -> has && holders.add(node) && isEnough.test(holders)))
+                .until(Boolean::booleanValue)
+                .thenRun(ended::countDown);
+        var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return Set.copyOf(holders);
+    }
+
+    private CompletableFuture<Boolean> hasOnDisk(String node, Peers.AwaitedEntry entry, Duration timeout) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        Replica own = route(entry.group()).map(GroupRoute::localReplica).orElse(null);
+        if (!node.equals(context.self())) {
+            peers.whenApplied(node, entry, () -> answer.complete(true), () -> answer.complete(false));
+        } else if (own == null) {
+            answer.complete(false);
+        } else {
+            var _ = own.whenApplied(
+                    entry.index(),
+                    timeout.toMillis(),
+                    isApplied -> answer.complete(isApplied
+                            && own.isOnDisk(entry.index())
+                            && own.epoch() == entry.epoch()
+                            && own.hasIncarnation(entry.incarnation())));
+        }
+        return answer;
     }
 
     private GroupRoute requireRoute(String group) throws TimeoutException {

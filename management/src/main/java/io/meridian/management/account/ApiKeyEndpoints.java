@@ -63,7 +63,7 @@ public final class ApiKeyEndpoints {
                         .returns(CreateApiKey.class, ApiKey.class, this::create),
                 Endpoint.named("revokeApiKey", "Revokes a key.", Permission.MANAGE_ACCOUNT)
                         .at(HttpMethod.DELETE, "/v2/api-key/{id}")
-                        .returnsOk(this::revoke));
+                        .returnsOk(call -> call.revoke(() -> revoke(call))));
     }
 
     private List<ApiKey> list(ApiCall call) {

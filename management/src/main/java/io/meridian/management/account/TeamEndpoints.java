@@ -68,7 +68,7 @@ public final class TeamEndpoints {
                         .returns(CreateTeam.class, Team.class, this::create),
                 Endpoint.named("deleteTeam", "Deletes a team that has no databases.", Permission.MANAGE_ACCOUNT)
                         .at(HttpMethod.DELETE, "/v2/team/{id}")
-                        .returnsOk(this::delete),
+                        .returnsOk(call -> call.revoke(() -> delete(call))),
                 Endpoint.named("listTeamMembers", "Lists a team's members.", Permission.VIEW_ACCOUNT)
                         .at(HttpMethod.GET, "/v2/teams/{id}")
                         .returnsList(TeamMember.class, this::members),
@@ -80,7 +80,7 @@ public final class TeamEndpoints {
                                 "Removes a member, and revokes its keys for the team.",
                                 Permission.MANAGE_ACCOUNT)
                         .at(HttpMethod.DELETE, "/v2/teams/member")
-                        .returnsOk(RemoveMember.class, this::removeMember));
+                        .returnsOk(RemoveMember.class, (call, body) -> call.revoke(() -> removeMember(call, body))));
     }
 
     private List<Team> list(ApiCall call) {
@@ -141,6 +141,7 @@ public final class TeamEndpoints {
             trail.clear(batch, owner);
             OwnerVersions.delete(batch, owner);
             Teams.delete(batch, team.getId());
+            batch.markAsRevocation();
             batch.markAsRelease();
             call.audit(batch, Teams.ownerOf(team), AuditAction.DELETE_TEAM, team.getId(), team.getName());
         });
@@ -165,6 +166,9 @@ public final class TeamEndpoints {
             List<TeamMemberRecord> others = without(found.team(), member.getAccount());
             if (others.size() == found.team().getMembersCount()) {
                 Directory.requireRoom(others.size(), directory.limits().members(), "members", "members");
+            } else {
+                // The new role may have fewer permissions.
+                batch.markAsRevocation();
             }
             Teams.write(
                     batch,
@@ -209,6 +213,7 @@ public final class TeamEndpoints {
                             .clearMembers()
                             .addAllMembers(others)
                             .build());
+            batch.markAsRevocation();
             batch.markAsRelease();
             call.audit(batch, found.owner(), AuditAction.REMOVE_MEMBER, body.teamId(), account);
         });

@@ -10,6 +10,7 @@ import io.meridian.management.audit.AuditAction;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Principal;
 import io.meridian.proto.AuditEntryRecord;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,17 @@ public final class ApiCall {
         return isCurrent
                 ? ApiErrors.notFound("there is no such " + what)
                 : ApiErrors.unavailable("this node knows no such " + what + ", but cannot reach the metadata group");
+    }
+
+    /**
+     * Runs a request that revokes access. It answers 404 only once an earlier revocation would survive the loss of a
+     * region, so that repeating the request confirms one with an unknown outcome.
+     */
+    public void revoke(Runnable request) {
+        store.revoke(
+                request,
+                failed -> failed instanceof HttpException refused
+                        && refused.status().equals(HttpResponseStatus.NOT_FOUND));
     }
 
     /**

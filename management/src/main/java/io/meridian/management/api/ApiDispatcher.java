@@ -120,7 +120,12 @@ public final class ApiDispatcher {
 
     private boolean sync(Endpoint endpoint) {
         if (!endpoint.permission().isChange()) {
-            return store.trySync();
+            boolean isCurrent = store.trySync();
+            if (!isCurrent && store.predatesFailover()) {
+                throw ApiErrors.unavailable(
+                        "this node's records are from before a failover, and it cannot reach the metadata group");
+            }
+            return isCurrent;
         }
         store.sync();
         return true;

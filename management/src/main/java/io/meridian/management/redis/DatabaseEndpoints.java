@@ -135,7 +135,7 @@ public final class DatabaseEndpoints {
                         .returns(UpdateDatabase.class, RedisDatabase.class, this::update),
                 Endpoint.named("deleteDatabase", "Deletes a database and its data.", Permission.MANAGE_DATABASES)
                         .at(HttpMethod.DELETE, "/v2/redis/database/{id}")
-                        .returnsOk(call -> changes.delete(call, call.path("id"))),
+                        .returnsOk(call -> call.revoke(() -> changes.delete(call, call.path("id")))),
                 Endpoint.named(
                                 "resetPassword",
                                 "Replaces both tokens, and disconnects their clients.",

@@ -10,6 +10,7 @@ import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.router.Router;
+import io.meridian.router.acl.LostNonces;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -47,6 +48,10 @@ public final class SignatureVerifier {
             FailureKind.BUSY.failure("this database has too many recent signed requests; the request was not run");
     private static final Reply.Failure NOT_RECORDED = FailureKind.TRYAGAIN.failure(
             "the signature could not be recorded in time, so the request was not run; sign it again");
+
+    private static final Reply.Failure MAY_BE_LOST = FailureKind.TRYAGAIN.failure(
+            "the signature may be older than a failover or this node's start, so a replay cannot be ruled out and the"
+                    + " request was not run; sign it again");
 
     private static final int RECENT_SLOTS = 1 << 14;
 
@@ -123,9 +128,10 @@ public final class SignatureVerifier {
     }
 
     private static void checkAge(long created, long expires, long now) throws RestException {
-        if (Math.abs(now - created) > NonceTable.WINDOW_SECONDS) {
-            throw invalid("created must be within " + NonceTable.WINDOW_SECONDS + " seconds of the server's time, "
-                    + now + " (" + Instant.ofEpochSecond(now) + ")");
+        if (created < now - NonceTable.WINDOW_SECONDS || created > now + LostNonces.AHEAD_SECONDS) {
+            throw invalid("created must be within " + NonceTable.WINDOW_SECONDS + " seconds before and "
+                    + LostNonces.AHEAD_SECONDS + " after the server's time, " + now + " (" + Instant.ofEpochSecond(now)
+                    + ")");
         }
         if (now > expires) {
             throw invalid("it has expired");
@@ -159,7 +165,12 @@ public final class SignatureVerifier {
             recent.set(slotOf(signature), signature.fingerprint());
         }
         switch (verdict) {
-            case ACCEPTED -> router.nonceSweeps().schedule(access.databaseId());
+            case ACCEPTED -> {
+                router.nonceSweeps().schedule(access.databaseId());
+                if (router.lostNonces().mayInclude(access.definition(), signature.createdSeconds())) {
+                    throw failed(MAY_BE_LOST);
+                }
+            }
             case REPLAYED -> throw replayed(access, origin);
             case EXPIRED -> throw invalid("it is too old to rule out a replay");
             case FULL -> throw failed(TABLE_FULL);

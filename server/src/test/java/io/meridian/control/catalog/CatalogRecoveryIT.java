@@ -97,7 +97,17 @@ final class CatalogRecoveryIT {
         databases.update(
                 before.leaked().uuid(),
                 record -> record.toBuilder().setLabel("renamed").build());
-        Tenant rotated = Tenant.of(databases.rotateTokens(before.leaked().uuid()));
+        String leaked = before.leaked().uuid();
+        if (readRegions.stream().anyMatch(region -> tenants.cluster().isRunning(region + "-1"))) {
+            databases.rotateTokens(leaked);
+        } else {
+            ManagedDatabasesIT.assertFails(
+                    CatalogException.Kind.UNKNOWN,
+                    "not yet safe from the loss of region eu",
+                    () -> databases.rotateTokens(leaked));
+        }
+        DatabaseRecord record = databases.find(leaked).orElseThrow();
+        Tenant rotated = Tenant.of(new ManagedDatabases.Issued(record, databases.tokensOf(record)));
         databases.delete(before.deleted().uuid());
         return new After(created, rotated);
     }
@@ -132,7 +142,7 @@ final class CatalogRecoveryIT {
         assertThat(serving.catalog().records().get(TEAM)).isPresent();
     }
 
-    private static void awaitLearners(LocalCluster cluster, String node) {
+    static void awaitLearners(LocalCluster cluster, String node) {
         for (Replica learner : cluster.node(node).store().replicas()) {
             Await.until(
                     node + " has all of " + learner.group(),
@@ -146,7 +156,8 @@ final class CatalogRecoveryIT {
     @Test
     void recordsAreRebuiltAfterAFailoverOfTheMetadataGroup() throws Exception {
         List<String> everywhere = List.of("ap", "us");
-        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.threeRegions(1), folder);
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder);
                 Operator operator = new Operator(cluster)) {
             Tenants tenants = new Tenants(cluster);
             Before before = prepare(tenants, everywhere);
@@ -180,7 +191,8 @@ final class CatalogRecoveryIT {
     void aGroupIsBroughtUpToDateAfterItsFailover() throws Exception {
         // The databases' group has no replica in ap, so that the failover must start from the outdated one in us.
         List<String> onlyUs = List.of("us");
-        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.threeRegions(1), folder);
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder);
                 Operator operator = new Operator(cluster)) {
             Tenants tenants = new Tenants(cluster);
             Before before = prepare(tenants, onlyUs);
@@ -254,7 +266,9 @@ final class CatalogRecoveryIT {
 
     private ClusterPlan backedUp(List<String> regions) throws IOException {
         Path saved = Files.createDirectories(folder.resolve("saved"));
-        return new ClusterPlan(regions, 1, 0, "").with("backup: {archive-interval: 100ms, folder: " + saved + "}");
+        return new ClusterPlan(regions, 1, 0, "")
+                .with(Tenants.TOKEN_KEY)
+                .with("backup: {archive-interval: 100ms, folder: " + saved + "}");
     }
 
     private void restore(LocalCluster cluster, String node, List<String> options) throws IOException, StartException {
