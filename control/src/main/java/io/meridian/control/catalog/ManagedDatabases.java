@@ -211,7 +211,8 @@ public final class ManagedDatabases {
 
     /**
      * Gives the record's users new tokens, undoes what ACL commands have changed about them, and disconnects their
-     * clients. Users that ACL SETUSER has created are not affected. Returns only once no failover after the loss of one region can undo it.
+     * clients. Users that ACL SETUSER has created are not affected. Returns once the rotation is safe from the loss
+     * of a region.
      *
      * @param alsoDo checks or changes other records in the same transaction
      */
@@ -277,7 +278,8 @@ public final class ManagedDatabases {
     }
 
     /**
-     * Deletes a database for good, and returns once the groups that served it have dropped its data and no failover after the loss of one region can undo it.
+     * Deletes a database for good, and returns once the groups that served it have dropped its data, and the
+     * deletion is safe from the loss of a region.
      *
      * @param alsoDo checks or changes other records in the transaction that starts the deletion
      */
