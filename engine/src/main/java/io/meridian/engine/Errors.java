@@ -52,6 +52,10 @@ public final class Errors {
     public static final Reply.Failure DATABASE_NOT_OPEN =
             FailureKind.TRYAGAIN.failure("the database is not open in its group yet, nothing was applied");
 
+    /** The error for any access to the keys of a database that a backup is being restored into. */
+    public static final Reply.Failure DATABASE_RESTORING =
+            FailureKind.LOADING.failure("the database is being restored from a backup");
+
     /** The error for a command that would need several groups at once. */
     public static final Reply.Failure CROSS_REGION =
             FailureKind.CROSSREGION.failure("Keys in request don't have the same home");

@@ -69,10 +69,10 @@ final class ArchitectureTest {
 
             control.common control.operation control.doctor control.catalog control.usage
             control.identity control.controller control.migration
-            control.move control.placement control.replay control.backup
+            control.move control.placement control.replay control.backup control.backup.database
 
             management.json management.identity management.audit management.api management.account management.plan
-            management.region management.redis management.usage management
+            management.region management.redis management.backup management.usage management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
             server.admin server.info server.node server.cli server.demo server

@@ -5,13 +5,14 @@ import io.meridian.store.backup.FolderTarget;
 import io.meridian.store.backup.Target;
 
 /** Opens the configured backup target. */
-final class Targets {
-    static final String NOT_CONFIGURED = "no backup storage is configured: set 'backup.folder' or 'backup.s3.bucket'";
+public final class Targets {
+    public static final String NOT_CONFIGURED =
+            "no backup storage is configured: set 'backup.folder' or 'backup.s3.bucket'";
 
     private Targets() {}
 
     /** Does not contact the target, so a node can start while it is unreachable. */
-    static Target open(BackupSettings.Location location) {
+    public static Target open(BackupSettings.Location location) {
         return switch (location) {
             case BackupSettings.Folder folder -> new FolderTarget(folder.path());
             case BackupSettings.Bucket bucket -> new S3Target(bucket);

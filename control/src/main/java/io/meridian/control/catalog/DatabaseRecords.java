@@ -201,7 +201,7 @@ public final class DatabaseRecords {
     }
 
     /** Reads a database's record in a transaction. */
-    static Optional<DatabaseRecord> read(RecordBatch batch, int id) {
+    public static Optional<DatabaseRecord> read(RecordBatch batch, int id) {
         return batch.get(RECORD + id).map(DatabaseRecords::decode);
     }
 

@@ -6,6 +6,7 @@ import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.command.Command;
@@ -279,6 +280,8 @@ public final class Exports implements AutoCloseable {
         private void write() {
             try {
                 offer(Outcome.done(encoded(writeGroups())), () -> {});
+            } catch (CommandException refused) {
+                fail(refused.reply().line());
             } catch (IllegalStateException stop) {
                 fail(String.valueOf(stop.getMessage()));
             } catch (RuntimeException | Error failed) { // The client must learn of any failure.

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseCursor {
     private final GroupState state;
     private final long index;
+    private final long memoryBytes;
     private final KeyspaceView times;
     private final List<Library> libraries;
     private final @Nullable KeyOwnership ownership;
@@ -37,6 +38,7 @@ public final class DatabaseCursor {
     DatabaseCursor(GroupState state, int database) {
         this.state = state;
         this.index = state.appliedIndex();
+        this.memoryBytes = state.memoryBytes(database);
         long millis = state.epochMillis();
         GroupKeys none = new GroupKeys(0);
         none.aheadMillis(state.aheadMillis());
@@ -52,6 +54,11 @@ public final class DatabaseCursor {
     /** The applied index of the captured state. */
     public long index() {
         return index;
+    }
+
+    /** The heap bytes of the captured keys when they are in memory, including expired ones. */
+    public long memoryBytes() {
+        return memoryBytes;
     }
 
     /** An empty view that supplies the group time and clock offset at that index; needs no lock. */

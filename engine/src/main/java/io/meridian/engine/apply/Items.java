@@ -14,6 +14,7 @@ import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.database.IdempotencyTable;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
@@ -116,9 +117,17 @@ final class Items {
         Residency residency = keys.residency();
         residency.enter(database, residency.stubOf(database) != null && KeyNeeds.needsKeys(item, commands));
         keys.beginItem(database);
+        boolean isRestoring = keys.auxiliary().restoreLocks().isHeld(database);
+        if (isRestoring) {
+            // Only the node's limit applies. The database's own was checked before its keys were removed.
+            keys.budget().beginItem(OpenDatabases.SYSTEM_ID);
+        }
         long unitsBefore = keys.workUnits();
         boolean isFull = keys.budget().isExhausted();
         Reply refusal = keys.auxiliary().databases().isWritable(database) ? null : refusalOf(item, database);
+        if (refusal == null && isRestoring && !passesRestore(item)) {
+            refusal = Errors.DATABASE_RESTORING;
+        }
         Reply reply = refusal != null
                 ? refusal
                 : switch (item) {
@@ -133,6 +142,15 @@ final class Items {
             outcomes.endItem(reply);
         }
         return reply;
+    }
+
+    /** Whether an item runs while its database is being restored: a node's own command, PUBLISH, or an ACL change. */
+    private boolean passesRestore(ItemReader.Content item) {
+        if (!(item instanceof ItemReader.Line line)) {
+            return false;
+        }
+        Spec spec = commands.requireAgain(line.args()).spec();
+        return spec.has(Flag.FROM_NODES) || spec.has(Flag.COUNTS_SUBSCRIBERS) || spec.has(Flag.NEEDS_CONFIGURED_USERS);
     }
 
     /** The error for an item whose database is dropped or not open; null if it may run all the same. */

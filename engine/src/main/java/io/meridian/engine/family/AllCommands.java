@@ -15,6 +15,7 @@ import io.meridian.engine.family.connection.TransactionCommands;
 import io.meridian.engine.family.dump.DumpCommands;
 import io.meridian.engine.family.dump.ImportCommands;
 import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.generic.ExpiryCommands;
 import io.meridian.engine.family.generic.KeyCommands;
 import io.meridian.engine.family.generic.KeyspaceCommands;
@@ -89,6 +90,7 @@ public final class AllCommands {
                             HashCommands.ALL, //
                             HyperLogLogCommands.ALL, //
                             ImportCommands.ALL, //
+                            RestoreCommands.ALL, //
                             JsonReads.ALL, //
                             JsonUpdates.ALL, //
                             JsonWrites.ALL, //

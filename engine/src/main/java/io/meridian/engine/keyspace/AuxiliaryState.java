@@ -14,6 +14,8 @@ import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
@@ -58,9 +60,14 @@ public final class AuxiliaryState {
     private static final int NONCES = 20;
     private static final int SCRIPT_COUNTS = 21;
     private static final int STORAGE = 22;
+    private static final int RESTORE_LOCK = 30;
+
+    /** A restore suspends expiry, eviction and moves as an import does, but never times out. */
+    private static final ImportProgress RESTORING = new ImportProgress(0, 0, Long.MAX_VALUE);
 
     /** The kinds that the digest of a single database leaves out. */
-    private static final List<Integer> CATALOG_KINDS = List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS);
+    private static final List<Integer> CATALOG_KINDS =
+            List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS, RESTORE_LOCK);
 
     private final MemoryAccount memory;
     private final LongConsumer reserveMemory;
@@ -70,6 +77,7 @@ public final class AuxiliaryState {
     private final SubscriberTable subscribers;
     private final RecordTable records;
     private final OpenDatabases databases;
+    private final RestoreLocks restoreLocks = new RestoreLocks();
     // By database, with no entry for a database that has nothing. The first map is concurrent because functions are
     // counted without the lock.
     private final Map<Integer, ScriptCache> scripts = new ConcurrentSkipListMap<>();
@@ -139,6 +147,10 @@ public final class AuxiliaryState {
         return databases;
     }
 
+    public RestoreLocks restoreLocks() {
+        return restoreLocks;
+    }
+
     public KeyOwnerships ownerships() {
         return ownerships;
     }
@@ -189,6 +201,7 @@ public final class AuxiliaryState {
             @Override
             public void free(int database) {
                 keys.dropDatabase(database);
+                restoreLocks.remove(database);
                 drop(database, true, true);
             }
         });
@@ -283,7 +296,7 @@ public final class AuxiliaryState {
 
     /** The progress of the last import into a database. */
     public ImportProgress importProgress(int database) {
-        return imports.getOrDefault(database, ImportProgress.NONE);
+        return restoreLocks.isHeld(database) ? RESTORING : imports.getOrDefault(database, ImportProgress.NONE);
     }
 
     /** Records an import's progress; only a log entry may call this. */
@@ -299,7 +312,7 @@ public final class AuxiliaryState {
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
      *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
-     *           | 21 script counts of the usage | 22 storage history
+     *           | 21 script counts of the usage | 22 storage history | 30 restore lock
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -353,6 +366,7 @@ public final class AuxiliaryState {
             all.add(new Frozen(RECORDS, 0, records.frozen()::writeTo));
         }
         databases.forEach((copy, database) -> all.add(new Frozen(RECORD_COPY, database, copy::writeTo)));
+        restoreLocks.forEach((database, lock) -> all.add(new Frozen(RESTORE_LOCK, database, lock::writeTo)));
         BitSet dropped = databases.dropped();
         if (!dropped.isEmpty()) {
             all.add(new Frozen(DROPPED_IDS, 0, out -> OpenDatabases.write(dropped, out)));
@@ -380,6 +394,7 @@ public final class AuxiliaryState {
                 case SUBSCRIBERS -> subscribers.readFrom(database, in);
                 case RECORDS -> records.readFrom(in);
                 case RECORD_COPY -> databases.put(checked(database), DatabaseCopy.readFrom(in));
+                case RESTORE_LOCK -> restoreLocks.put(checked(database), RestoreLock.readFrom(in));
                 case DROPPED_IDS -> databases.readDropped(in);
                 default -> throw new CorruptBytesException("unknown kind " + kind + " of auxiliary state");
             }

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
@@ -492,6 +493,20 @@ public final class GroupKeys {
             recordFlush(database, number);
             drop(database, number);
         }
+    }
+
+    /** Like {@link #clear} for all numbered databases, without waking the database. */
+    void clearAll(int database) {
+        SleepingKeys stub = residency().stubOf(database);
+        for (int number = 0; number < NUMBERS; number++) {
+            if ((stub == null
+                            ? inMemory(database, number).table.size()
+                            : stub.countsOf(number).size())
+                    > 0) {
+                recordFlush(database, number);
+            }
+        }
+        databases.dropAll(database);
     }
 
     /** Removes all keys of a numbered database without any notification. */

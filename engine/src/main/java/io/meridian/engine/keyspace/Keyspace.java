@@ -148,4 +148,10 @@ public interface Keyspace extends KeyspaceView {
 
     /** The steps that open and drop managed databases, and change the cluster's records. */
     DatabaseSteps databaseSteps();
+
+    /** Removes all of the database's keys and functions without waking it, and ends any import into it. */
+    void clearForRestore();
+
+    /** Has clients that are blocked on any of the database's keys look at them again. */
+    void announceAllKeys();
 }

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
+import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
@@ -190,6 +191,9 @@ public interface KeyspaceView {
 
     /** The cluster's records if this is the metadata group, for reading only. */
     RecordTable records();
+
+    /** The progress of restores into the group's databases; only their commands may change it. */
+    RestoreLocks restoreLocks();
 
     /** The subscriber counts of all databases of the group; only a mutation may change them. */
     SubscriberTable subscribers();

@@ -118,6 +118,9 @@ public final class MoveSteps {
     /** Stops serving the keys that the next layout assigns to another group. */
     public KeyOwnership leave(long revision, Layout next) {
         KeyOwnership now = at(revision, Stage.SETTLED);
+        if (keys.auxiliary().restoreLocks().isHeld(database)) {
+            throw new CommandException("ERR a backup is being restored into the database");
+        }
         if (keys.auxiliary().importProgress(database).isActive(nowMillis)) {
             throw new CommandException("ERR an import into the database is under way");
         }

@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseSteps;
+import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
@@ -252,6 +253,20 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     @Override
     public DatabaseSteps databaseSteps() {
         return keys.auxiliary().databaseSteps(keys);
+    }
+
+    @Override
+    public void clearForRestore() {
+        keys.clearAll(database);
+        keys.auxiliary().scriptsToChange(database).libraries().clear();
+        keys.auxiliary().importProgress(database, ImportProgress.NONE);
+    }
+
+    @Override
+    public void announceAllKeys() {
+        for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+            keys.effects().flushed(database, number);
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
+import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.AccessStamps;
@@ -158,8 +159,17 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         }
     }
 
-    private void requireAny() {
+    /** Throws if the database is deleted, or is being restored and this is not one of the backup's commands. */
+    private void requireAvailable() {
         requireNotDropped();
+        if (restoreLocks().isHeld(database)
+                && !(keys.suspendsExpiry() && keys.residency().isApplying(database))) {
+            throw new CommandException(Errors.DATABASE_RESTORING);
+        }
+    }
+
+    private void requireAny() {
+        requireAvailable();
         KeyOwnership partial = partialOwnership();
         if (partial != null && !partial.servesAny()) {
             throw new CommandException(Errors.KEYS_MOVING);
@@ -168,7 +178,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** The table in which to look up a key; throws if another group serves the key. */
     private NumberedKeys heldFor(Bytes key) {
-        requireNotDropped();
+        requireAvailable();
         if (!keys.serves(database, key)) {
             throw new CommandException(Errors.KEYS_MOVING);
         }
@@ -254,6 +264,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public @Nullable KeyOwnership ownershipOf(int id) {
         return keys.auxiliary().ownerships().all().get(id);
+    }
+
+    @Override
+    public RestoreLocks restoreLocks() {
+        return keys.auxiliary().restoreLocks();
     }
 
     @Override

@@ -102,6 +102,10 @@ class CommandTableTest {
                         "MERIDIAN|MOVE",
                         "MERIDIAN|RECORD-RELEASE",
                         "MERIDIAN|DATABASE-DROP",
+                        "MERIDIAN|RESTORE-LOCK",
+                        "MERIDIAN|RESTORE-CANCEL",
+                        "MERIDIAN|RESTORE-FLUSH",
+                        "MERIDIAN|RESTORE-UNLOCK",
                         "SCRIPT|FLUSH",
                         "SWAPDB");
     }

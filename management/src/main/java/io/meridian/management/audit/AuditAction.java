@@ -13,7 +13,10 @@ public enum AuditAction {
     ADD_MEMBER(12, "Add Team Member"),
     REMOVE_MEMBER(13, "Remove Team Member"),
     CREATE_API_KEY(20, "Create API Key"),
-    REVOKE_API_KEY(21, "Revoke API Key");
+    REVOKE_API_KEY(21, "Revoke API Key"),
+    CREATE_BACKUP(30, "Create Backup"),
+    RESTORE_BACKUP(31, "Restore Backup"),
+    DELETE_BACKUP(32, "Delete Backup");
 
     private final int number;
     private final String title;

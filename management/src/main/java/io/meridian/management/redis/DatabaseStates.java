@@ -15,4 +15,7 @@ public interface DatabaseStates {
 
     /** Whether it is asleep on this node; empty if the node has no replica of it. */
     Optional<Boolean> isAsleep(DatabaseRecord record);
+
+    /** Whether a backup is being restored into it. */
+    boolean isRestoring(DatabaseRecord record);
 }

@@ -117,7 +117,7 @@ public final class DatabaseViews {
                 at.resp().host(),
                 at.resp().port(),
                 "active",
-                location.modifyingState(),
+                states.isRestoring(record) ? "restoring" : location.modifyingState(),
                 List.of("free", "payg").contains(record.getPlan()) ? record.getPlan() : "paid",
                 record.getPlan(),
                 record.getOwner(),

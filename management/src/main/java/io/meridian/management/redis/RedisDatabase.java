@@ -26,7 +26,7 @@ public record RedisDatabase(
         @Doc("The port for Redis clients.") int port,
         @Doc("Always 'active'.") String state,
 
-        @Doc("What a pending change of its regions or its group is doing; empty if there is none.")
+        @Doc("What a pending restore, or a change of its regions or its group, is doing; empty if there is none.")
         String modifyingState,
 
         @Doc("free, payg or paid.") String type,

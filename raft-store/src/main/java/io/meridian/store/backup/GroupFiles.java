@@ -69,15 +69,17 @@ public final class GroupFiles {
         return group;
     }
 
-    void put(String name, Bytes content) throws IOException {
+    public void put(String name, Bytes content) throws IOException {
         ByteBuffer file = ByteBuffer.allocate(HEAD_BYTES + content.length() + Integer.BYTES);
         file.putLong(MAGIC).put(FORMAT).put(content.array(), content.offset(), content.length());
         file.putInt(checksum(name, file.array()));
         target.put(folder + name, file.array());
     }
 
-    /** @throws UnusableException if the file is missing, damaged, or was written under another name */
-    Bytes get(String name) throws IOException {
+    /**
+     * A file's content; throws {@link UnusableException} if it is missing, damaged, or was written under another name.
+     */
+    public Bytes get(String name) throws IOException {
         byte[] file;
         try {
             file = target.get(folder + name);
@@ -101,12 +103,12 @@ public final class GroupFiles {
         return (int) sum.getValue();
     }
 
-    /** @param below one of the group's folders, with its trailing slash; empty for all */
-    List<String> list(String below) throws IOException {
+    /** Lists the files below one of the group's folders, given with its trailing slash; an empty name lists all. */
+    public List<String> list(String below) throws IOException {
         return target.list(folder + below);
     }
 
-    void delete(String name) throws IOException {
+    public void delete(String name) throws IOException {
         target.delete(folder + name);
     }
 

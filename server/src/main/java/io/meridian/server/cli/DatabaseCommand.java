@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             DatabaseCommand.Update.class,
             DatabaseCommand.RotateTokens.class,
             DatabaseCommand.Delete.class,
+            DatabaseBackupCommand.class,
             UsageReports.OfDatabase.class,
             UsageReports.OfOwner.class,
         })
@@ -183,12 +184,8 @@ public final class DatabaseCommand implements Runnable {
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
             String id = api.idOf(database);
-            java.io.Console console = isConfirmed ? null : System.console();
-            if (console != null && console.isTerminal()) {
-                String answer = console.readLine("Delete %s and all its data? [y/N] ", Terminal.printable(database));
-                if (answer == null || !answer.strip().matches("(?i)y(es)?")) {
-                    throw new StartException(ExitCode.UNAVAILABLE, "nothing was deleted");
-                }
+            if (!isConfirmed && !Terminal.confirms("Delete " + database + " and all its data?")) {
+                throw new StartException(ExitCode.UNAVAILABLE, "nothing was deleted");
             }
             return api.send("DELETE", DATABASE + "/" + id, null);
         }

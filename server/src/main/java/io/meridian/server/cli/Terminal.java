@@ -22,6 +22,18 @@ final class Terminal {
                         found.group().chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining())));
     }
 
+    /** Asks the user a question, and returns whether the answer is yes. Without a terminal it is. */
+    // Since JDK 25, System.console() returns null again if there is no terminal.
+    @SuppressWarnings("SystemConsoleNull")
+    static boolean confirms(String question) {
+        java.io.Console console = System.console();
+        if (console == null || !console.isTerminal()) {
+            return true;
+        }
+        String answer = console.readLine("%s [y/N] ", printable(question));
+        return answer != null && answer.strip().matches("(?i)y(es)?");
+    }
+
     /** A line of a .env file that a shell can source. It has quotes only if needed, because Docker keeps them. */
     static String assignment(String name, String value) {
         return name + "="

@@ -18,6 +18,9 @@ import java.util.Map;
  * @param portOffset the offset of its RESP and REST ports from those of the first node
  */
 record DemoConfiguration(String node, String region, int portOffset) {
+    /** The backup target that all nodes share, in the demo's folder. */
+    private static final String BACKUPS = "backups";
+
     static DemoConfiguration of(DemoSettings settings, int region, int index) {
         String name = settings.regions().get(region);
         return new DemoConfiguration(DemoSettings.node(name, index), name, DemoSettings.portOffset(region, index));
@@ -40,6 +43,7 @@ record DemoConfiguration(String node, String region, int portOffset) {
             throw new StartException(
                     ExitCode.CONFIG, "the generated configuration is invalid: " + refused.getMessage());
         }
+        Files.createDirectories(folder.resolve(BACKUPS));
         // Atomic, because the next start reads this file to identify the demo in this folder.
         Path written = Files.writeString(folder.resolve(node + ".yaml.new"), yaml);
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
@@ -72,6 +76,9 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("  admin: 127.0.0.1:0\n");
         yaml.append(portOffset == 0 ? "  console: 127.0.0.1:" + settings.consolePort() + "\n" : "");
         yaml.append(DemoManagement.yaml(settings));
+        yaml.append("backup:\n  folder: ")
+                .append(quoted(folder.resolve(BACKUPS).toAbsolutePath()))
+                .append('\n');
         // Half the default: all nodes share one heap, and each holds its own copy of every in-flight write.
         yaml.append("limits:\n  maxmemory: 30%\n");
         yaml.append("regions:\n");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.catalog.CatalogFollower;
 import io.meridian.control.catalog.DatabaseOperations;
 import io.meridian.control.catalog.GroupCalls;
@@ -14,6 +15,7 @@ import io.meridian.router.acl.SigningKeys;
 import io.meridian.server.admin.Health;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** Wires the components that manage databases at run time, and keeps the router's catalog in step with them. */
@@ -40,6 +42,12 @@ public final class CatalogParts implements AutoCloseable {
         this.reconciler = new Reconciler(store, groups, records, databases);
         store.sleep().rules(new SleepRules(config, router.catalog()));
         tick();
+    }
+
+    /** Starts the backups of single databases. Call it before {@link #start}, and close the result first. */
+    DatabaseBackups startBackups(NodeConfig config, Store store, InstantSource clock) {
+        return new DatabaseBackups(
+                config.control(), config.backup(), new DatabaseBackups.Parts(store, groups, records, databases, clock));
     }
 
     /** Lets this node finish interrupted changes. All drop hooks and the group allocator must be in place. */

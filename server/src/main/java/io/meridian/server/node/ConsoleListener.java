@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
 import io.meridian.management.ManagementApi;
 import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
+import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
@@ -54,7 +56,12 @@ final class ConsoleListener implements AutoCloseable {
 
     /** Starts to listen; the message of the exception names the address. */
     ConsoleListener(
-            HostPort address, NodeConfig config, Serving serving, Optional<Certificates> certificates, Audit audit)
+            HostPort address,
+            NodeConfig config,
+            Serving serving,
+            DatabaseBackups backups,
+            Optional<Certificates> certificates,
+            Audit audit)
             throws IOException {
         this.config = config;
         this.certificates = certificates;
@@ -64,7 +71,7 @@ final class ConsoleListener implements AutoCloseable {
                 new ManagementApi.Backend(
                         serving.catalog().records(),
                         serving.catalog().databases(),
-                        new NodeDatabaseStates(config, serving),
+                        new NodeDatabaseStates(config, serving, backups),
                         serving.placement().locations(),
                         serving::topology,
                         config.region(),
@@ -76,7 +83,8 @@ final class ConsoleListener implements AutoCloseable {
                         serving.router().credentials().signingKeys(),
                         audit));
         // The endpoints of further subjects.
-        List<Endpoint> endpoints = new ArrayList<>();
+        List<Endpoint> endpoints = new ArrayList<>(
+                new BackupEndpoints(api.lookup(), serving.catalog().databases(), backups).all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(

@@ -2,6 +2,7 @@
 package io.meridian.server.node;
 
 import io.meridian.control.backup.Backups;
+import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.controller.Discovery;
 import io.meridian.control.controller.MetadataClient;
 import io.meridian.control.controller.MetadataLoader;
@@ -372,11 +373,14 @@ public final class Node implements AutoCloseable {
                         .addTo(operations));
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
+        DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store(), shared.wall());
+        started("backups of databases", databaseBackups);
+        doctor.check("backups of databases", databaseBackups::findings);
         serving.catalog().start(operations, doctor, health);
         health.addReadinessCheck("restored groups", serving.metadata().waitingGroups()::notReadyReason);
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
-            startConsole(config.management().listen().get(), serving);
+            startConsole(config.management().listen().get(), serving, databaseBackups);
         }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
         started("doctor", doctor.attach(serving.store(), serving::topology, operations));
@@ -387,9 +391,9 @@ public final class Node implements AutoCloseable {
                 + consoleAddress.map(address -> ", console " + address).orElse("");
     }
 
-    private void startConsole(HostPort address, Serving serving) throws StartException {
-        ConsoleListener console =
-                listening("listen.console", () -> new ConsoleListener(address, config, serving, certificates, audit));
+    private void startConsole(HostPort address, Serving serving, DatabaseBackups backups) throws StartException {
+        ConsoleListener console = listening(
+                "listen.console", () -> new ConsoleListener(address, config, serving, backups, certificates, audit));
         started("console port", console);
         consoleAddress = Optional.of(console.address());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.metadata.GroupId;
@@ -10,7 +11,7 @@ import io.meridian.server.config.NodeConfig;
 import java.util.Optional;
 
 /** Tells the management API what this node knows about a database beyond its record. */
-record NodeDatabaseStates(NodeConfig config, Serving serving) implements DatabaseStates {
+record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups backups) implements DatabaseStates {
     @Override
     public LimitsRecord defaultLimits(DatabaseRecord record) {
         return LimitsRecord.newBuilder()
@@ -37,6 +38,11 @@ record NodeDatabaseStates(NodeConfig config, Serving serving) implements Databas
         return mainGroup(record)
                 .flatMap(group -> serving.store().replica(group.toString()))
                 .map(_ -> serving.store().isAsleep(record.getId()));
+    }
+
+    @Override
+    public boolean isRestoring(DatabaseRecord record) {
+        return backups.isRestoring(record.getId());
     }
 
     private Optional<GroupId> mainGroup(DatabaseRecord record) {

@@ -194,6 +194,7 @@ final class ManagedRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void aSleepingCreatedDatabaseIsExportedWithoutWakingAndImportedIntoAnother() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(planOf(List.of("us"), 1), folder)) {
             Tenant from = new Tenants(cluster).create("us-1", "from");

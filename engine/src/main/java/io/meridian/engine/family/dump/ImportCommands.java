@@ -138,24 +138,30 @@ public final class ImportCommands {
                 return Reply.Int.of(progress.commands());
             }
             execution.limitTo(rights, Optional.empty());
-            long applied = before;
-            long workBefore = execution.workUnits();
-            ImportBatch next = new ImportBatch(lines);
-            while (execution.workUnits() - workBefore <= WORK_UNITS_MAX && next.advance()) {
-                if (importing.replay(next.number(), next.line()) instanceof Reply.Failure refusal) {
-                    if (applied == before) {
-                        return refusal;
-                    }
-                    break;
-                }
-                applied++;
+            Reply replayed = replay(execution, lines);
+            if (!(replayed instanceof Reply.Int(long count))) {
+                return replayed;
             }
-            importing.progress(new ImportProgress(id, applied, nowMillis + TIMEOUT_MILLIS));
-            return Reply.Int.of(applied);
+            importing.progress(new ImportProgress(id, before + count, nowMillis + TIMEOUT_MILLIS));
+            return Reply.Int.of(before + count);
         };
     }
 
-    private static Bytes checked(Bytes lines) {
+    /** Runs the first commands of a batch, and returns how many; or the error, if the very first one fails. */
+    static Reply replay(Execution execution, Bytes lines) {
+        long applied = 0;
+        long workBefore = execution.workUnits();
+        ImportBatch next = new ImportBatch(lines);
+        while (execution.workUnits() - workBefore <= WORK_UNITS_MAX && next.advance()) {
+            if (execution.importing().replay(next.number(), next.line()) instanceof Reply.Failure refusal) {
+                return applied == 0 ? refusal : Reply.Int.of(applied);
+            }
+            applied++;
+        }
+        return Reply.Int.of(applied);
+    }
+
+    static Bytes checked(Bytes lines) {
         try {
             ImportBatch all = new ImportBatch(lines);
             boolean hasMore = true;

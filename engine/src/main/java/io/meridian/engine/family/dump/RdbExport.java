@@ -27,6 +27,9 @@ public final class RdbExport {
     /** The first RDB version with functions: Redis 7.0. */
     private static final int VERSION_WITH_LIBRARIES = 10;
 
+    /** The highest RDB version that any value needs: Redis 7.4. */
+    private static final int VERSION_MAX = 12;
+
     private final Layout layout;
     private final ByteWriter out;
     private final RdbWriter rdb;
@@ -54,6 +57,25 @@ public final class RdbExport {
      * @param to receives the output, in a buffer that is reused
      */
     public void write(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
+        writeKeys(group, cursor, advance, to);
+        if (group.equals(layout.groups().getLast())) {
+            out.u8(RdbFile.EOF);
+            flush(out);
+        }
+    }
+
+    /** Like {@link #write}, but as a complete file of its own, with the highest version and without a checksum. */
+    public void writeFile(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
+        sink = to;
+        Bytes head = RdbFile.head(VERSION_MAX);
+        out.raw(head.array(), head.offset(), head.length());
+        writeKeys(group, cursor, advance, to);
+        out.u8(RdbFile.EOF);
+        out.i64(0);
+        flush(out);
+    }
+
+    private void writeKeys(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
         if (!cursor.hasAllOf(layout, group)) {
             throw new IllegalStateException(
                     "keys are moving to or from group " + group + "; export again after the move");
@@ -68,10 +90,6 @@ public final class RdbExport {
                     write(number, key, value, expiryMillis, cursor.times());
                 }
             });
-        }
-        if (group.equals(layout.groups().getLast())) {
-            out.u8(RdbFile.EOF);
-            flush(out);
         }
     }
 

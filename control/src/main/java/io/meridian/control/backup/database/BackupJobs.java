@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.common.LeaderTasks;
+import io.meridian.control.doctor.Finding;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.placement.Layout;
+import io.meridian.proto.BackupListRecord;
+import io.meridian.proto.BackupPartRecord;
+import io.meridian.proto.BackupRecord;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.RestoreRecord;
+import io.meridian.rpc.Backoff;
+import io.meridian.store.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out pending backups, restores and deletions. Its only state is in the records and in the groups, so after an
+ * election the next leader continues. Thread-safe.
+ *
+ * <p>A group's leader writes that group's parts of backups, and restores into the databases whose main group it is. The
+ * metadata group's leader requests daily backups, and deletes files.
+ */
+final class BackupJobs implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
+
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(250), Duration.ofSeconds(15));
+
+    /** A backup or a restore that keeps failing is given up after this many attempts by one node: about a minute. */
+    private static final int ATTEMPTS_MAX = 10;
+
+    /** A backup that no leader has finished by then has failed. */
+    private static final long PENDING_MILLIS_MAX = TimeUnit.HOURS.toMillis(6);
+
+    /** Each job that reads or writes files buffers a few chunks and a value. */
+    private static final int CONCURRENT_JOBS_MAX = 2;
+
+    private static final int REPORTED_FAILURES = 4;
+    private static final int FINDINGS_MAX = 10;
+
+    private final JobContext context;
+    private final DailyBackups daily;
+    private final LeaderTasks tasks = new LeaderTasks();
+    private final Semaphore writing = new Semaphore(CONCURRENT_JOBS_MAX, true);
+    private final Semaphore restoring = new Semaphore(CONCURRENT_JOBS_MAX, true);
+    private final Runnable tickSoon;
+    // By the name of a job that has failed here, for as long as it is due.
+    private final Map<String, Retry> retries = new ConcurrentHashMap<>();
+
+    private record Retry(int failures, long dueNanos, String error) {}
+
+    /**
+     * A unit of work that is due on this node.
+     *
+     * @param task the name of its thread, which runs one job at a time
+     * @param giveUp receives the error if the work cannot succeed
+     */
+    private record Job(
+            String task, String name, BooleanSupplier isOwn, LeaderTasks.Task work, Consumer<String> giveUp) {}
+
+    /** @param tickSoon has {@link #tick} called without delay */
+    BackupJobs(JobContext context, Runnable tickSoon) {
+        this.context = context;
+        this.daily = new DailyBackups(context);
+        this.tickSoon = tickSoon;
+    }
+
+    /** Starts the work that is due. Takes time per unfinished job and per group, not per database. One thread. */
+    void tick() {
+        Optional<Replica> metadata = context.leading(context.groups().metadataGroup());
+        List<Job> jobs = new ArrayList<>();
+        context.lists().unfinished().forEach((database, list) -> {
+            context.layoutOf(database).ifPresent(layout -> addWork(database, list, layout, jobs));
+            addCleanup(database, list, metadata.isPresent(), jobs);
+        });
+        context.store().replicas().stream()
+                .filter(Replica::isLeader)
+                .forEach(replica -> addLostRestores(replica, jobs));
+        if (metadata.isEmpty() || !context.storage().isConfigured()) {
+            daily.reset();
+        } else if (daily.hasWork()) {
+            jobs.add(new Job(
+                    "daily-backups", "the daily backups", metadata.get()::isLeader, _ -> daily.step(), _ -> {}));
+        }
+        retries.keySet().retainAll(jobs.stream().map(Job::name).collect(Collectors.toSet()));
+        for (Job job : jobs) {
+            Retry retry = retries.get(job.name());
+            if (retry == null || System.nanoTime() - retry.dueNanos() >= 0) {
+                tasks.runWhile(job.task(), job.isOwn(), tenure -> run(job, tenure));
+            }
+        }
+    }
+
+    private void addWork(int database, BackupListRecord list, Layout layout, List<Job> jobs) {
+        BackupLists.in(list, BackupRecord.State.PENDING)
+                .forEach(backup -> layout.groups().stream()
+                        .filter(group -> PartWriter.lacksPart(backup, layout, group))
+                        .flatMap(group -> context.leading(group).stream())
+                        .forEach(replica -> jobs.add(new Job(
+                                "database-backup-" + replica.group(),
+                                "backup " + backup.getId() + " of " + nameOf(database) + " in group " + replica.group(),
+                                replica::isLeader,
+                                limited(
+                                        writing,
+                                        tenure ->
+                                                new PartWriter(context, replica, database, backup, tenure).run(layout)),
+                                error -> context.lists()
+                                        .change(database, now -> BackupLists.failed(now, backup.getId(), error))))));
+        if (BackupLists.isRestoring(list)) {
+            RestoreRecord restore = list.getRestore();
+            context.leading(layout.main())
+                    .ifPresent(replica -> jobs.add(new Job(
+                            "database-restore-" + replica.group(),
+                            "the restore " + Long.toHexString(restore.getId()) + " into " + nameOf(database),
+                            replica::isLeader,
+                            limited(
+                                    restoring,
+                                    tenure -> new RestoreAttempt(context, replica, database, layout, restore, tenure)
+                                            .run()),
+                            error -> new RestoreAttempt(context, replica, database, layout, restore, replica::isLeader)
+                                    .giveUp(error))));
+        }
+    }
+
+    private String nameOf(int database) {
+        return "database "
+                + context.databases()
+                        .find(database)
+                        .map(DatabaseRecord::getName)
+                        .orElse("#" + database);
+    }
+
+    private static LeaderTasks.Task limited(Semaphore slots, LeaderTasks.Task work) {
+        return tenure -> {
+            slots.acquire();
+            try {
+                work.run(tenure);
+            } finally {
+                slots.release();
+            }
+        };
+    }
+
+    private void addCleanup(int database, BackupListRecord list, boolean leadsMetadata, List<Job> jobs) {
+        for (BackupRecord backup : list.getBackupsList()) {
+            String name = "backup " + backup.getId() + " of " + nameOf(database);
+            boolean isWriter = backup.getPartsList().stream()
+                    .anyMatch(part -> part.getNode().equals(context.storage().node()));
+            if (backup.getState() == BackupRecord.State.DELETING
+                    && (leadsMetadata || isWriter)
+                    && !context.lists().isBeingRestored(backup.getId())) {
+                jobs.add(cleanup("the deletion of " + name, _ -> deleteFiles(database, backup)));
+            } else if (backup.getState() == BackupRecord.State.PENDING
+                    && leadsMetadata
+                    && context.clock().millis() - backup.getCreatedMillis() > PENDING_MILLIS_MAX) {
+                String error = "the leaders of the database's groups did not finish it in time";
+                jobs.add(cleanup(
+                        "the timeout of " + name,
+                        _ -> context.lists().change(database, now -> BackupLists.failed(now, backup.getId(), error))));
+            }
+        }
+    }
+
+    private static Job cleanup(String name, LeaderTasks.Task work) {
+        return new Job("database-backup-cleanup", name, () -> true, work, _ -> {});
+    }
+
+    /**
+     * If nodes do not share their storage, each part stays in the record until the node that wrote it has deleted it.
+     */
+    private void deleteFiles(int database, BackupRecord backup) {
+        // A restore that started before the deletion is known after this.
+        context.records().sync();
+        if (context.lists().isBeingRestored(backup.getId())) {
+            return;
+        }
+        BackupStorage storage = context.storage();
+        List<BackupPartRecord> elsewhere = backup.getPartsList().stream()
+                .filter(part -> backup.getCluster().equals(storage.cluster())
+                        && context.groups().topology().regionOf(part.getNode()).isPresent()
+                        && !storage.isSharedWith(backup, part.getNode()))
+                .toList();
+        storage.delete(backup, _ -> true);
+        var _ = context.lists().change(database, list -> {
+            BackupListRecord.Builder next = list.toBuilder().clearBackups();
+            for (BackupRecord other : list.getBackupsList()) {
+                List<BackupPartRecord> left = other.getPartsList().stream()
+                        .filter(elsewhere::contains)
+                        .toList();
+                if (!other.getId().equals(backup.getId())) {
+                    next.addBackups(other);
+                } else if (!left.isEmpty()) {
+                    next.addBackups(other.toBuilder().clearParts().addAllParts(left));
+                }
+            }
+            return next.build();
+        });
+        if (!elsewhere.isEmpty()) {
+            throw JobException.retryable("it is waiting for node "
+                    + elsewhere.getFirst().getNode() + ", whose files this node does not see");
+        }
+    }
+
+    /** Finds the locks without a pending restore, which a failover or a restore of the cluster can leave behind. */
+    private void addLostRestores(Replica replica, List<Job> jobs) {
+        List<Integer> locked = new ArrayList<>();
+        Command.Query query = keys -> {
+            locked.addAll(keys.restoreLocks().held());
+            return Reply.OK;
+        };
+        var _ = replica.tryRead(OpenDatabases.SYSTEM_ID, 0, query.answering());
+        for (int database : locked) {
+            if (!BackupLists.isRestoring(context.lists().of(database))
+                    && context.layoutOf(database).isPresent()) {
+                jobs.add(new Job(
+                        "database-restore-" + replica.group(),
+                        "the lost restore into " + nameOf(database),
+                        replica::isLeader,
+                        _ -> recoverRestore(replica.group(), database),
+                        _ -> {}));
+            }
+        }
+    }
+
+    private void recoverRestore(String group, int database) {
+        context.records().change(batch -> {
+            BackupListRecord list = BackupLists.read(batch, database);
+            // Read after the list, so that the transaction fails if the lock belongs to a restore that has just
+            // started.
+            RestoreLock lock = context.calls(group, database).status();
+            if (lock.isHeld()
+                    && !BackupLists.isRestoring(list)
+                    && DatabaseRecords.read(batch, database)
+                            .filter(record -> record.getState() == DatabaseRecord.State.ACTIVE)
+                            .isPresent()) {
+                RestoreRecord job = jobOf(lock).toBuilder()
+                        .setIsRecovered(true)
+                        .setIsLoaded(false)
+                        .build();
+                batch.markAsRelease();
+                BackupLists.write(
+                        batch, database, list.toBuilder().setRestore(job).build());
+            }
+        });
+    }
+
+    private static RestoreRecord jobOf(RestoreLock lock) {
+        try {
+            return RestoreRecord.parseFrom(lock.job().toArray());
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new IllegalStateException("a group's description of a restore is unreadable", damaged);
+        }
+    }
+
+    private void run(Job job, LeaderTasks.Tenure tenure) throws InterruptedException {
+        try {
+            job.work().run(tenure);
+            retries.remove(job.name());
+        } catch (RuntimeException | OutOfMemoryError failed) { // An attempt's buffers are free again.
+            if (tenure.isHeld()) {
+                recordFailure(job, JobException.of(failed));
+            }
+        }
+        tickSoon.run();
+    }
+
+    private void recordFailure(Job job, JobException failure) {
+        Retry last = retries.getOrDefault(job.name(), new Retry(0, 0, ""));
+        int failures = last.failures() + 1;
+        retries.put(
+                job.name(),
+                new Retry(failures, System.nanoTime() + BACKOFF.delayNanos(last.failures(), 0), failure.getMessage()));
+        if (!failure.getMessage().equals(last.error())) {
+            LOG.warn("{} has failed: {}", job.name(), failure.getMessage(), failure.getCause());
+        }
+        try {
+            if (failure.isPermanent() || failures >= ATTEMPTS_MAX) {
+                job.giveUp().accept(failure.getMessage());
+            }
+        } catch (CatalogException | JobException unavailable) {
+            LOG.debug("the failure of {} cannot be recorded yet: {}", job.name(), unavailable.getMessage());
+        }
+    }
+
+    /** Some of the jobs that keep failing on this node, for the doctor. */
+    List<Finding> findings() {
+        return retries.entrySet().stream()
+                .filter(retry -> retry.getValue().failures() >= REPORTED_FAILURES)
+                .limit(FINDINGS_MAX)
+                .map(
+                        retry -> new Finding(
+                                Finding.Severity.WARNING,
+                                "backup-fails",
+                                retry.getKey() + " keeps failing: "
+                                        + retry.getValue().error(),
+                                "Fix that problem. A database refuses its clients until a restore that has emptied it is complete."))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import io.meridian.control.common.LeaderTasks;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.family.dump.ImportBatch;
+import io.meridian.engine.family.dump.RestoreCommands;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends one group its share of a backup's commands. It skips those that the group has, so that any node can continue
+ * another's work. Not thread-safe.
+ */
+final class GroupLoader {
+    /** A batch is about the size of one log entry. */
+    private static final int BATCH_BYTES = 256 << 10;
+
+    private final LockCalls calls;
+    private final long id;
+    private final LeaderTasks.Tenure tenure;
+    // The commands that the group has not confirmed, and the offset of each.
+    private ByteWriter batch = new ByteWriter(256);
+    private final List<Integer> starts = new ArrayList<>();
+    private long added;
+    private long applied;
+
+    /** @param lock at the stage LOADING */
+    GroupLoader(LockCalls calls, RestoreLock lock, LeaderTasks.Tenure tenure) {
+        this.calls = calls;
+        this.id = lock.id();
+        this.tenure = tenure;
+        this.applied = lock.commands();
+    }
+
+    void add(int number, List<Bytes> args) {
+        if (batch.length() + ImportBatch.bytesOf(args) > BATCH_BYTES) {
+            flush();
+        }
+        if (added++ >= applied) {
+            starts.add(batch.length());
+            ImportBatch.write(batch, number, args);
+        }
+    }
+
+    /** Returns once all added commands are applied. */
+    void flush() {
+        long first = added - starts.size();
+        while (applied < added) {
+            if (!tenure.isHeld()) {
+                throw JobException.retryable("the database's group has another leader");
+            }
+            Bytes rest = batch.toBytes().slice(starts.get((int) (applied - first)), batch.length());
+            RestoreLock lock = calls.send(RestoreCommands.loadLine(id, applied, rest));
+            if (!lock.isAt(id, RestoreLock.Stage.LOADING) || lock.commands() <= applied) {
+                throw JobException.retryable("group " + calls.group() + " has failed over, or has another restore");
+            }
+            applied = lock.commands();
+        }
+        // Not reused, because one large value would keep its array alive.
+        batch = new ByteWriter(256);
+        starts.clear();
+    }
+
+    /** Admits clients again. Call it after the whole backup was added and flushed. */
+    void unlock() {
+        if (!calls.send(RestoreCommands.unlockLine(id, added)).isAt(id, RestoreLock.Stage.RESTORED)) {
+            throw JobException.retryable("group " + calls.group() + " has failed over, or has another restore");
+        }
+    }
+}

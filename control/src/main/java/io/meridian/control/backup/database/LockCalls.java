@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import io.meridian.control.catalog.GroupCalls;
+import io.meridian.engine.Args;
+import io.meridian.engine.ByteReader;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.family.dump.RestoreCommands;
+import io.meridian.router.route.InternalProposer;
+
+/** Sends the commands of {@link RestoreCommands} to one group of a database. Its methods block. */
+record LockCalls(GroupCalls groups, String group, int database) {
+    /** The lock in the group's latest committed state. */
+    RestoreLock status() {
+        return lockIn(readStatus());
+    }
+
+    InternalProposer.Result readStatus() {
+        return groups.read(group, OpenDatabases.SYSTEM_ID, RestoreCommands.statusLine(database));
+    }
+
+    /** Returns the lock after the command, which may have had no effect. */
+    RestoreLock send(Args line) {
+        groups.requireLevel(group);
+        return lockIn(groups.write(group, database, line));
+    }
+
+    RestoreLock lockIn(InternalProposer.Result result) {
+        if (result.reply() instanceof Reply.Bulk(Bytes encoded)) {
+            return RestoreLock.readFrom(new ByteReader(encoded));
+        }
+        throw JobException.retryable("group " + group + " answered: "
+                + (result.reply() instanceof Reply.Failure failure ? failure.line() : result.reply()));
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import com.google.protobuf.ByteString;
+import io.meridian.control.common.LeaderTasks;
+import io.meridian.engine.family.dump.RdbExport;
+import io.meridian.engine.placement.Layout;
+import io.meridian.proto.BackupListRecord;
+import io.meridian.proto.BackupPartRecord;
+import io.meridian.proto.BackupRecord;
+import io.meridian.router.route.InternalProposer;
+import io.meridian.store.Replica;
+import io.meridian.store.state.DatabaseWalk;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt of a group's leader to write that group's part of a pending backup. Attempts may overlap: each writes its
+ * own files, and the first to record them wins.
+ */
+final class PartWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(PartWriter.class);
+
+    /** How long the replica may take to apply the acknowledged writes, and to finish a snapshot or another walk. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long PAUSE_MILLIS = 5;
+
+    private final JobContext context;
+    private final Replica replica;
+    private final int database;
+    private final BackupRecord backup;
+    private final LeaderTasks.Tenure tenure;
+
+    PartWriter(JobContext context, Replica replica, int database, BackupRecord backup, LeaderTasks.Tenure tenure) {
+        this.context = context;
+        this.replica = replica;
+        this.database = database;
+        this.backup = backup;
+        this.tenure = tenure;
+    }
+
+    /** Whether a pending backup lacks a group's part for this layout. */
+    static boolean lacksPart(BackupRecord backup, Layout layout, String group) {
+        return layout.has(group)
+                && (JobContext.layoutOf(backup).filter(layout::hasSamePlacement).isEmpty()
+                        || backup.getPartsList().stream()
+                                .noneMatch(part -> part.getGroup().equals(group)));
+    }
+
+    void run(Layout layout) throws InterruptedException {
+        BackupStorage storage = context.storage();
+        if (!backup.getCluster().equals(storage.cluster())) {
+            throw JobException.permanent("the cluster was restored before the backup was complete");
+        }
+        storage.mark();
+        if (!backup.getRequestedOn().isEmpty()) {
+            storage.requireSharedWith(backup, backup.getRequestedOn());
+        }
+        for (BackupPartRecord other : backup.getPartsList()) {
+            storage.requireSharedWith(backup, other.getNode());
+        }
+        awaitAcknowledgedWrites();
+        BackupStorage.Upload upload = storage.new Upload(backup, replica.group());
+        BackupPartRecord part;
+        try {
+            part = export(layout, upload);
+            // A backup counts as completed only if it can be restored.
+            storage.read(backup, part, (_, _) -> {});
+        } catch (RuntimeException failed) {
+            discardQuietly(upload);
+            throw failed;
+        }
+        // If the outcome is unknown the files must stay. They go with the backup if the part is not recorded.
+        BackupListRecord list = context.lists().change(database, before -> withPart(before, layout, part));
+        BackupRecord now = BackupLists.find(list, backup.getId()).orElse(BackupRecord.getDefaultInstance());
+        if (!now.getPartsList().contains(part)) {
+            upload.discard();
+        } else if (now.getState() == BackupRecord.State.COMPLETED) {
+            storage.delete(
+                    backup,
+                    name -> now.getPartsList().stream().noneMatch(kept -> name.startsWith(kept.getFile() + "-")));
+        }
+    }
+
+    private static void discardQuietly(BackupStorage.Upload upload) {
+        try {
+            upload.discard();
+        } catch (JobException failed) {
+            LOG.debug("the files of a failed attempt stay until their backup is complete or deleted", failed);
+        }
+    }
+
+    private void awaitAcknowledgedWrites() throws InterruptedException {
+        LockCalls calls = context.calls(replica.group(), database);
+        InternalProposer.Result status = calls.readStatus();
+        if (calls.lockIn(status).isHeld()) {
+            throw JobException.retryable("a backup is being restored into the database");
+        }
+        long startNanos = System.nanoTime();
+        while (replica.appliedIndex() < status.entry().index()
+                || replica.epoch() != status.entry().epoch()) {
+            pause(startNanos, "has not caught up");
+        }
+    }
+
+    private BackupPartRecord export(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        Optional<DatabaseWalk> started = replica.walk(database);
+        for (; started.isEmpty(); started = replica.walk(database)) {
+            pause(startNanos, "is busy with a snapshot, a digest or an export");
+        }
+        try (DatabaseWalk walk = started.get()) {
+            RdbExport rdb = new RdbExport(layout, BackupStorage.CHUNK_BYTES);
+            rdb.writeFile(replica.group(), walk.cursor(), walk::take, chunk -> {
+                requireWanted();
+                upload.add(chunk);
+            });
+            return upload.finish(rdb.keys(), walk.cursor().memoryBytes());
+        }
+    }
+
+    private void requireWanted() {
+        boolean isPending = BackupLists.find(context.lists().of(database), backup.getId())
+                .filter(now -> now.getState() == BackupRecord.State.PENDING)
+                .isPresent();
+        if (!isPending || !tenure.isHeld()) {
+            throw JobException.retryable("the backup was deleted, or group " + replica.group() + " has another leader");
+        }
+    }
+
+    private void pause(long startNanos, String why) throws InterruptedException {
+        requireWanted();
+        if (System.nanoTime() - startNanos > WAIT_NANOS) {
+            throw JobException.retryable("the leader of group " + replica.group() + " " + why);
+        }
+        Thread.sleep(PAUSE_MILLIS); // polls: a replica does not signal the end of a walk
+    }
+
+    /** Adds the part, and drops those of an earlier layout: together they might lack keys that have moved. */
+    private BackupListRecord withPart(BackupListRecord list, Layout layout, BackupPartRecord part) {
+        BackupRecord now = BackupLists.find(list, backup.getId())
+                .filter(found ->
+                        found.getState() == BackupRecord.State.PENDING && lacksPart(found, layout, part.getGroup()))
+                .orElse(null);
+        if (now == null) {
+            return list;
+        }
+        BackupRecord.Builder next = now.toBuilder();
+        Optional<Layout> earlier = JobContext.layoutOf(now);
+        if (earlier.filter(layout::hasSamePlacement).isEmpty()) {
+            next.clearParts()
+                    .setLayout(
+                            ByteString.copyFrom(new Layout(0, layout.main(), layout.prefixes(), List.of()).encoded()));
+        }
+        next.addParts(part);
+        if (next.getPartsCount() == layout.groups().size()) {
+            next.setState(BackupRecord.State.COMPLETED).clearRequestedOn();
+        }
+        return withoutExpired(
+                BackupLists.with(list, now::equals, old -> old.clear().mergeFrom(next.build())));
+    }
+
+    /** A daily backup expires only once enough newer ones are complete. */
+    private BackupListRecord withoutExpired(BackupListRecord list) {
+        List<BackupRecord> daily = BackupLists.in(list, BackupRecord.State.COMPLETED)
+                .filter(BackupRecord::getIsDaily)
+                .toList();
+        return BackupLists.deleting(list, daily.subList(0, Math.max(0, daily.size() - context.dailyKept()))::contains);
+    }
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.backup.database;
+
+import io.meridian.control.common.LeaderTasks;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.database.RestoreLock.Stage;
+import io.meridian.engine.family.dump.RestoreCommands;
+import io.meridian.engine.placement.Layout;
+import io.meridian.proto.BackupListRecord;
+import io.meridian.proto.BackupPartRecord;
+import io.meridian.proto.BackupRecord;
+import io.meridian.proto.RestoreRecord;
+import io.meridian.store.Replica;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * One attempt to finish a database's pending restore, from wherever its groups are. Attempts may overlap.
+ *
+ * <p>It verifies the backup, locks all groups, empties them, loads the keys, and unlocks them. The main group decides
+ * the outcome: it is both the first to be emptied and the first to be cancelled, and accepts only one of the two.
+ */
+final class RestoreAttempt {
+    /** A database that evicts exceeds its limit by up to 1/N. */
+    private static final int SLACK_DIVISOR = 32;
+
+    /** Scripts may take a database up to 1/N past its limit, and it must be able to take its own backup back. */
+    private static final int OVERDRAFT_DIVISOR = 4;
+
+    private final JobContext context;
+    private final Replica main;
+    private final int database;
+    private final Layout layout;
+    private final RestoreRecord job;
+    private final LeaderTasks.Tenure tenure;
+    private final long id;
+
+    /** @param main the local replica of the layout's main group */
+    RestoreAttempt(
+            JobContext context,
+            Replica main,
+            int database,
+            Layout layout,
+            RestoreRecord job,
+            LeaderTasks.Tenure tenure) {
+        this.context = context;
+        this.main = main;
+        this.database = database;
+        this.layout = layout;
+        this.job = job;
+        this.tenure = tenure;
+        this.id = job.getId();
+    }
+
+    void run() {
+        // By group, the main group first.
+        Map<String, RestoreLock> locks = new LinkedHashMap<>();
+        layout.groups().forEach(group -> locks.put(group, callsTo(group).status()));
+        // After the locks: if a later restore has started by then, this sees it. Otherwise their revisions fence it.
+        RestoreRecord current = currentJob().orElse(null);
+        if (current == null) {
+            return;
+        }
+        if (!current.getIsLoaded() && locks.values().stream().noneMatch(this::hasBegun)) {
+            if (current.getIsRecovered() || locks.values().stream().anyMatch(lock -> lock.isAt(id, Stage.CANCELLED))) {
+                throw JobException.permanent(
+                        current.getError().isEmpty() ? "the restore was interrupted" : current.getError());
+            }
+            verify();
+        }
+        // Once clients may have been admitted, a group without a trace of this restore may have their later writes.
+        if (!current.getIsLoaded() && !current.getIsRecovered()) {
+            locks.replaceAll(this::lock);
+        }
+        locks.replaceAll((group, lock) -> lock.isAt(id, Stage.LOCKED) ? flush(group) : lock);
+        Map<String, GroupLoader> loaders = new LinkedHashMap<>();
+        locks.forEach((group, lock) -> {
+            if (lock.isAt(id, Stage.LOADING)) {
+                loaders.put(group, new GroupLoader(callsTo(group), lock, tenure));
+            }
+        });
+        if (!loaders.isEmpty()) {
+            load(loaders);
+            update(restore -> restore.setIsLoaded(true));
+            loaders.values().forEach(GroupLoader::unlock);
+        }
+        update(restore -> end(restore, RestoreRecord.State.COMPLETED, ""));
+    }
+
+    private LockCalls callsTo(String group) {
+        return context.calls(group, database);
+    }
+
+    private Optional<RestoreRecord> currentJob() {
+        context.records().sync();
+        return Optional.of(context.lists().of(database)).filter(this::isCurrent).map(BackupListRecord::getRestore);
+    }
+
+    private boolean isCurrent(BackupListRecord list) {
+        return BackupLists.isRestoring(list) && list.getRestore().getId() == id;
+    }
+
+    private boolean hasBegun(RestoreLock lock) {
+        return lock.isAt(id, Stage.LOADING) || lock.isAt(id, Stage.RESTORED);
+    }
+
+    private void verify() {
+        BackupRecord backup = job.getBackup();
+        LongStream parts = backup.getPartsList().stream().mapToLong(BackupPartRecord::getMemoryBytes);
+        // The limit applies in each group. With other prefixes, any group may get all keys.
+        long bytes =
+                JobContext.layoutOf(backup).filter(layout::hasSamePlacement).isPresent()
+                        ? parts.max().orElse(0)
+                        : parts.sum();
+        long limit = context.store().memoryRules().bytesMaxOf(database);
+        boolean isOwn = context.databases()
+                .find(database)
+                .filter(record -> record.getUuid().equals(backup.getDatabase()))
+                .isPresent();
+        if (bytes - limit > limit / (isOwn ? OVERDRAFT_DIVISOR : SLACK_DIVISOR)) {
+            throw JobException.permanent(
+                    "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
+        }
+        // The memory of a database that may sleep counts as free already.
+        long freed = main.sleep().sleepBytesMax(database) >= main.moveSource().memoryBytes(database)
+                ? 0
+                : main.moveSource().memoryBytes(database);
+        if (bytes - freed > Math.max(0, main.moveSource().freeBytes())) {
+            throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
+        }
+        backup.getPartsList().forEach(part -> context.storage().read(backup, part, (_, _) -> {}));
+    }
+
+    private RestoreLock lock(String group, RestoreLock seen) {
+        RestoreLock lock = seen.id() == id && seen.stage() != Stage.CANCELLED
+                ? seen
+                : callsTo(group)
+                        .send(RestoreCommands.lockLine(
+                                id,
+                                seen.revision(),
+                                group,
+                                layout,
+                                Bytes.of(job.toBuilder().clearError().build().toByteArray())));
+        if (lock.id() != id || lock.stage() == Stage.CANCELLED) {
+            throw JobException.retryable("group " + group + " has another restore");
+        }
+        return lock;
+    }
+
+    private RestoreLock flush(String group) {
+        RestoreLock lock = callsTo(group).send(RestoreCommands.flushLine(id));
+        if (!hasBegun(lock)) {
+            throw JobException.retryable("group " + group + " has another restore");
+        }
+        return lock;
+    }
+
+    private void load(Map<String, GroupLoader> loaders) {
+        for (BackupPartRecord part : job.getBackup().getPartsList()) {
+            context.storage().read(job.getBackup(), part, (number, args) -> {
+                // Every group has the functions. Each other command names its key first.
+                if (args.getFirst().isWord("FUNCTION")) {
+                    loaders.values().forEach(loader -> loader.add(number, args));
+                } else {
+                    Optional.ofNullable(loaders.get(layout.groupOf(args.get(1))))
+                            .ifPresent(loader -> loader.add(number, args));
+                }
+            });
+        }
+        loaders.values().forEach(GroupLoader::flush);
+    }
+
+    /**
+     * Ends the restore as failed if it has not changed the database. Otherwise it stays pending, with the error for its
+     * owner, because clients must not see part of a backup.
+     */
+    void giveUp(String error) {
+        RestoreLock seen = callsTo(layout.main()).status();
+        RestoreRecord current = currentJob().orElse(null);
+        if (current == null) {
+            return;
+        }
+        if (current.getIsLoaded()
+                || hasBegun(callsTo(layout.main()).send(RestoreCommands.cancelLine(id, seen.revision())))
+                || !cancelInOtherGroups()) {
+            update(restore -> restore.setError(error));
+        } else {
+            update(restore -> end(restore, RestoreRecord.State.FAILED, error));
+        }
+    }
+
+    /** Returns false if one has begun, as when the main group has lost its part of the restore in a failover. */
+    private boolean cancelInOtherGroups() {
+        boolean isCancelled = true;
+        for (String group : layout.groups().subList(1, layout.groups().size())) {
+            RestoreLock seen = callsTo(group).status();
+            isCancelled &= !hasBegun(
+                    seen.isAt(id, Stage.LOCKED)
+                            ? callsTo(group).send(RestoreCommands.cancelLine(id, seen.revision()))
+                            : seen);
+        }
+        return isCancelled;
+    }
+
+    private static void end(RestoreRecord.Builder restore, RestoreRecord.State state, String error) {
+        restore.setState(state).setError(error).getBackupBuilder().clearParts().clearLayout();
+    }
+
+    private void update(Consumer<RestoreRecord.Builder> change) {
+        var _ = context.lists().change(database, list -> {
+            BackupListRecord.Builder next = list.toBuilder();
+            if (isCurrent(list)) {
+                change.accept(next.getRestoreBuilder());
+            }
+            return next.build();
+        });
+    }
+}

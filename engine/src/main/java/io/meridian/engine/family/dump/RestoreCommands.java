@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.family.dump;
+
+import static io.meridian.engine.command.Family.MERIDIAN;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Numbers;
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Command.Mutation;
+import io.meridian.engine.command.Command.Procedure;
+import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.command.Flag;
+import io.meridian.engine.command.KeySpec;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.database.RestoreLock.Stage;
+import io.meridian.engine.keyspace.Keyspace;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The internal commands that nodes use to replace a database's keys and functions with those of a backup (ADR 0084).
+ * Clients cannot call them. They load the keys as an import does, but refuse clients meanwhile. All are safe to retry,
+ * and return the group's encoded {@link RestoreLock} whether or not they have changed it.
+ */
+public final class RestoreCommands {
+    private static final String SINCE = "0.3.0";
+    private static final Flag[] INTERNAL = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI};
+
+    /** The steps are flagged as removals, so that clients are not locked out by a full disk. */
+    private static final Flag[] STEP = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.REMOVES};
+
+    private static final Flag[] LOAD = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS};
+
+    public static final List<Command> ALL = Stream.<Command>of(
+                    MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, STEP),
+                    MERIDIAN.write("MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, STEP),
+                    MERIDIAN.write("MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, STEP),
+                    MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD),
+                    MERIDIAN.write("MERIDIAN|RESTORE-UNLOCK", 4, KeySpec.NONE, SINCE, RestoreCommands::unlock, STEP),
+                    MERIDIAN.read("MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
+            .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
+            .toList();
+
+    private RestoreCommands() {}
+
+    /**
+     * Builds the command that takes the lock, unless its revision has changed. If an earlier restore has left the
+     * database partly loaded, it is emptied at once. Fails if the layout is not the one that the group follows.
+     */
+    public static Args lockLine(long id, long revision, String group, Layout layout, Bytes job) {
+        return line("LOCK", id, Numbers.format(revision), Bytes.of(group), Bytes.of(layout.encoded()), job);
+    }
+
+    /** Builds the command that ends a restore, or keeps it from starting, unless it has emptied the database. */
+    public static Args cancelLine(long id, long revision) {
+        return line("CANCEL", id, Numbers.format(revision));
+    }
+
+    /** Builds the command that empties a locked database, without waking it. */
+    public static Args flushLine(long id) {
+        return line("FLUSH", id);
+    }
+
+    /**
+     * Builds the command that runs an {@link ImportBatch} if exactly {@code before} commands have been applied. It may
+     * stop early; if the first command fails, its error is the reply.
+     */
+    public static Args loadLine(long id, long before, Bytes batch) {
+        return line("LOAD", id, Numbers.format(before), batch);
+    }
+
+    /** Builds the command that admits clients again, if exactly this many commands have been applied. */
+    public static Args unlockLine(long id, long commands) {
+        return line("UNLOCK", id, Numbers.format(commands));
+    }
+
+    /** Builds the query for a database's lock. It is sent with the id {@link OpenDatabases#SYSTEM_ID}. */
+    public static Args statusLine(int database) {
+        return line("STATUS", database);
+    }
+
+    private static Args line(String name, long id, Bytes... more) {
+        List<Bytes> words =
+                new ArrayList<>(List.of(Bytes.of("MERIDIAN"), Bytes.of("RESTORE-" + name), Numbers.format(id)));
+        words.addAll(List.of(more));
+        return Args.of(words);
+    }
+
+    private static Mutation lock(Args args) {
+        long id = args.longAt(2);
+        long revision = args.longAt(3);
+        String group = args.textAt(4);
+        Layout layout;
+        try {
+            layout = Layout.decoded(args.bytesAt(5));
+        } catch (CorruptBytesException _) {
+            throw Errors.syntax();
+        }
+        Bytes job = args.bytesAt(6);
+        return (keys, _) -> {
+            RestoreLock now = lockOf(keys);
+            if (now.revision() != revision || (now.id() == id && now.stage() != Stage.CANCELLED)) {
+                return reply(now);
+            }
+            if (!follows(keys.ownershipOf(keys.database()), group, layout)) {
+                return Errors.KEYS_MOVING;
+            }
+            RestoreLock locked = new RestoreLock(revision + 1, id, Stage.LOCKED, 0, job.copy());
+            return now.stage() == Stage.LOADING ? empty(keys, locked) : put(keys, locked);
+        };
+    }
+
+    /** Whether a group serves exactly the keys that a layout assigns to it. */
+    private static boolean follows(@Nullable KeyOwnership ownership, String group, Layout layout) {
+        return ownership == null
+                ? layout.generation() == 0
+                : !layout.assignsMoreTo(group, ownership.next())
+                        && !ownership.next().assignsMoreTo(group, layout);
+    }
+
+    private static Mutation cancel(Args args) {
+        long id = args.longAt(2);
+        long revision = args.longAt(3);
+        return (keys, _) -> {
+            RestoreLock now = lockOf(keys);
+            boolean isAllowed =
+                    now.id() == id ? now.stage() == Stage.LOCKED : now.revision() == revision && !now.isHeld();
+            return isAllowed
+                    ? release(keys, new RestoreLock(now.revision() + 1, id, Stage.CANCELLED, 0, Bytes.EMPTY))
+                    : reply(now);
+        };
+    }
+
+    private static Mutation flush(Args args) {
+        long id = args.longAt(2);
+        return (keys, _) -> lockOf(keys).isAt(id, Stage.LOCKED) ? empty(keys, lockOf(keys)) : reply(lockOf(keys));
+    }
+
+    private static Reply empty(Keyspace keys, RestoreLock lock) {
+        keys.clearForRestore();
+        return put(keys, lock.at(Stage.LOADING, 0));
+    }
+
+    private static Procedure load(Args args) {
+        long id = args.longAt(2);
+        long before = args.longAt(3);
+        Bytes batch = ImportCommands.checked(args.bytesAt(4));
+        return execution -> {
+            RestoreLock now = lockOf(execution.keys());
+            if (!now.isAt(id, Stage.LOADING) || now.commands() != before) {
+                return reply(now);
+            }
+            Reply applied = ImportCommands.replay(execution, batch);
+            return applied instanceof Reply.Int(long count)
+                    ? put(execution.keys(), now.at(Stage.LOADING, before + count))
+                    : applied;
+        };
+    }
+
+    private static Mutation unlock(Args args) {
+        long id = args.longAt(2);
+        long commands = args.longAt(3);
+        return (keys, _) -> {
+            RestoreLock now = lockOf(keys);
+            return now.isAt(id, Stage.LOADING) && now.commands() == commands
+                    ? release(keys, now.at(Stage.RESTORED, commands))
+                    : reply(now);
+        };
+    }
+
+    /** Blocked clients could not see their keys while the lock was held. */
+    private static Reply release(Keyspace keys, RestoreLock lock) {
+        if (lockOf(keys).isHeld()) {
+            keys.announceAllKeys();
+        }
+        return put(keys, lock);
+    }
+
+    private static Query status(Args args) {
+        int database = Math.clamp(args.longAt(2), 0, DatabaseMap.IDS_MAX - 1);
+        return keys -> {
+            if (!keys.databases().isWritable(database)) {
+                return keys.databases().isDropped(database) ? Errors.DATABASE_DELETED : Errors.DATABASE_NOT_OPEN;
+            }
+            return reply(keys.restoreLocks().of(database));
+        };
+    }
+
+    private static RestoreLock lockOf(KeyspaceView keys) {
+        return keys.restoreLocks().of(keys.database());
+    }
+
+    private static Reply put(KeyspaceView keys, RestoreLock lock) {
+        keys.restoreLocks().put(keys.database(), lock);
+        return reply(lock);
+    }
+
+    private static Reply reply(RestoreLock lock) {
+        ByteWriter out = new ByteWriter(64);
+        lock.writeTo(out);
+        return new Reply.Bulk(out.toBytes());
+    }
+}
