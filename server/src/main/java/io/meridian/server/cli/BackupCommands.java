@@ -189,11 +189,11 @@ final class BackupCommands {
     /** {@code meridian admin check-backup}. */
     @Command(
             name = "check-backup",
-            description = "Loads backups and their archive as a restore would, without writing anything.",
+            description = "Loads backups and their archive as a restore would, and keeps nothing.",
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                "Needs as much memory as the largest group. Exits with 65 if something is corrupt or "
+                "Needs memory for the largest group's resident databases. Exits with 65 if something is corrupt or "
                         + "missing, and with 69 if it could not be read."
             })
     static final class Check extends RecoveryCommand {
