@@ -126,6 +126,11 @@ public final class ChaosMain implements Callable<Integer> {
     private boolean combinesFaults;
 
     @Option(
+            names = "--tenants",
+            description = "Create, change, wake and delete databases under faults, then lose a region. Uses processes.")
+    private boolean hasTenants;
+
+    @Option(
             names = "--round",
             split = ",",
             paramLabel = "ROUND",
@@ -176,6 +181,9 @@ public final class ChaosMain implements Callable<Integer> {
         }
         if (combinesFaults || !rounds.isEmpty()) {
             return printReport(combined());
+        }
+        if (hasTenants) {
+            return printReport(tenants());
         }
         checkOptions();
         System.out.println("seed " + seed);
@@ -235,6 +243,19 @@ public final class ChaosMain implements Callable<Integer> {
                 plans, duration, seed, nodeLauncher(), folder(Long.toString(seed)), System.out::println);
     }
 
+    private Report tenants() throws IOException, InterruptedException {
+        if (!hasOnly("--tenants", "--only", "--minutes", "--seed", "--out", "--launcher")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--tenants takes only --only, --minutes, --seed, --out and --launcher");
+        }
+        System.out.println("seed " + seed);
+        Path folder = folder(Long.toString(seed));
+        try (ProcessCluster cluster = processes(TenantScenario.LAYOUT, Map.of(), folder)) {
+            TenantScenario scenario = new TenantScenario(cluster, seed, System.out::println);
+            return scenario.run(chosen(scenario.prepareFaults()), Duration.ofMillis((long) (minutes * 60_000)), folder);
+        }
+    }
+
     private boolean hasOnly(String... options) {
         return spec.commandLine().getParseResult().matchedOptions().stream()
                 .allMatch(option -> Set.of(options).contains(option.longestName()));
@@ -277,7 +298,10 @@ public final class ChaosMain implements Callable<Integer> {
     private List<Fault> faults(Cluster cluster, Optional<AdminWorkload> changes) {
         List<Fault> longer =
                 FaultTable.extended(cluster, isOnDevices ? Optional.of(devices(cluster)) : Optional.empty());
-        List<Fault> all = changes.map(operator -> operator.faults(longer)).orElse(longer);
+        return chosen(changes.map(operator -> operator.faults(longer)).orElse(longer));
+    }
+
+    private List<Fault> chosen(List<Fault> all) {
         try {
             return only.isEmpty() ? all : FaultTable.named(all, only);
         } catch (IllegalArgumentException e) {

@@ -82,6 +82,25 @@ class ChaosIT {
         }
     }
 
+    /** Databases are created, woken and deleted under faults, and through a failover. */
+    @Test
+    @Tag("long")
+    void tenantsSurviveFaultsAndALostRegion() throws Exception {
+        Path launcher = launcher();
+        Path out = out("tenants");
+        System.out.println("chaos seed " + seed + ", everything is kept in " + out.toAbsolutePath());
+        try (ProcessCluster cluster = new ProcessCluster(TenantScenario.LAYOUT, launcher, out)) {
+            TenantScenario scenario = new TenantScenario(cluster, seed, System.out::println);
+
+            Report report = scenario.run(scenario.prepareFaults(), Duration.ofSeconds(20), out);
+
+            System.out.println(report.describe());
+            assertThat(report.holds())
+                    .as("seed " + seed + "\n" + report.describe())
+                    .isTrue();
+        }
+    }
+
     private void shortRun(Cluster cluster, Path out, String... names) throws IOException, InterruptedException {
         List<Fault> faults = FaultTable.named(FaultTable.of(cluster), List.of(names));
         assertAllChecksPass(cluster, new ChaosScenario.Settings(SHORT, seed, out, faults, faults, false));

@@ -63,6 +63,11 @@ public record NodeConfiguration(
                 + SHORT_RUN_SETTINGS;
     }
 
+    /** The same with a listener for the management API, followed by further settings. */
+    String yaml(Address console, String settings) {
+        return yaml().replace("listen: {", "listen: {console: \"" + console + "\", ") + settings;
+    }
+
     /** Omits the setting for a single group, because older builds do not know it. */
     private String groupsOf(String region) {
         return layout.groupsOf(region) == 1 ? "" : ", groups: " + layout.groupsOf(region);

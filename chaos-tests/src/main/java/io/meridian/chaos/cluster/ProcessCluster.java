@@ -115,6 +115,22 @@ public final class ProcessCluster implements Cluster {
         return shared;
     }
 
+    /**
+     * Gives each node a listener for the management API. Must be called before the first start.
+     *
+     * @param settings YAML to append to each node's configuration
+     * @return the addresses by node
+     */
+    public Map<String, Address> addConsoles(String settings) throws IOException {
+        Map<String, Address> consoles = new LinkedHashMap<>();
+        for (String name : layout.nodes()) {
+            Address console = FreePorts.next();
+            Files.writeString(configurationFile(name), node(name).configuration.yaml(console, settings));
+            consoles.put(name, console);
+        }
+        return consoles;
+    }
+
     private Path hostsFile(String node) {
         return folder.resolve(node + ".hosts");
     }
