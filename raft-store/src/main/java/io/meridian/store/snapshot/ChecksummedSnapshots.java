@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.meridian.store.files.IdentityFile;
@@ -127,6 +128,25 @@ public final class ChecksummedSnapshots extends LocalSnapshotStorage {
     @Nullable
     SnapshotReader openIfPresent(Description description) {
         return getLastSnapshotIndex() == description.meta().getLastIncludedIndex() ? open() : null;
+    }
+
+    /**
+     * Closes a reader of the newest snapshot, and returns one that does not keep the snapshot from being deleted.
+     *
+     * <p>JRaft never closes the reader of a snapshot that it has received, so its files would stay until a restart. It
+     * saves and receives no other snapshot until it has loaded that one.
+     */
+    SnapshotReader withoutReference(SnapshotReader reader) throws IOException {
+        try (reader) {
+            LocalSnapshotReader unreferenced = new LocalSnapshotReader(this, null, null, options, reader.getPath()) {
+                @Override
+                public void close() {}
+            };
+            if (!unreferenced.init(null)) {
+                throw new IOException("the snapshot in " + reader.getPath() + " cannot be read");
+            }
+            return unreferenced;
+        }
     }
 
     /** Installs a received snapshot in place of the previous one. */

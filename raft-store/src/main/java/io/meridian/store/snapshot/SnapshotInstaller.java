@@ -131,7 +131,7 @@ final class SnapshotInstaller extends SnapshotCopier {
 
     private void run() {
         try {
-            received = receive();
+            received = snapshots.withoutReference(receive());
         } catch (InterruptedException | ClosedByInterruptException brokenOff) {
             fail(RaftError.ECANCELED, "it was interrupted");
         } catch (IOException | RuntimeException failed) {

@@ -11,6 +11,7 @@ import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.peer.LinkDelay;
 import io.meridian.store.wire.TransportStats;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +90,32 @@ final class SnapshotInstallerTest {
             long sent = cluster.running("a").transport().counters().bytesSent() - before.bytesSent();
             assertThat(sent).as("bytes sent").isLessThan((long) KEYS * VALUE_BYTES + 4 * KIB * KIB);
             cluster.awaitEqualDigests();
+        }
+    }
+
+    /** It may hold the files of databases that have been deleted since. */
+    @Test
+    void aReceivedSnapshotIsDeletedOnceThereIsANewerOne() throws Exception {
+        try (StoreCluster cluster = new StoreCluster(directory, List.of("a"), List.of("far"))) {
+            TestClient client = new TestClient();
+            List<Args> write = List.of(Args.of(List.of(Bytes.of("INCR"), Bytes.of("n"))));
+            cluster.startAll();
+            cluster.stop("far");
+            TestClient.untilApplied(cluster::leader, client.batch(write));
+            cluster.compactLog();
+            cluster.tuning(cluster.tuning().withSnapshots(StoreCluster.cadence(1)));
+            Replica far = cluster.start("far").replica();
+            eventually("it has loaded a snapshot", () -> far.counters().snapshotsLoaded() > 0);
+            File[] received = cluster.groupDirectoryOf("far")
+                    .resolve("snapshot")
+                    .toFile()
+                    .listFiles((_, name) -> name.startsWith("snapshot_"));
+            assertThat(received).isNotEmpty();
+
+            eventually("the received snapshot is deleted", () -> {
+                TestClient.untilApplied(cluster::leader, client.batch(write));
+                return Stream.of(received).noneMatch(File::exists);
+            });
         }
     }
 
