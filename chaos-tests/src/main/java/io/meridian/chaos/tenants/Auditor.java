@@ -165,7 +165,9 @@ public final class Auditor {
     /** The status does not tell: it is not 200 if the node lacks a replica of some group. */
     private static boolean areAllEqual(Operator.Response response) {
         return !response.rows().isEmpty()
-                && response.rows().valueStream().allMatch(row -> row.path("verdict").asText().equals("equal"));
+                && response.rows()
+                        .valueStream()
+                        .allMatch(row -> row.path("verdict").asText().equals("equal"));
     }
 
     /** Starts again if a replica could not be compared, for example because its empty group was being removed. */

@@ -18,16 +18,18 @@ final class SleepFiles {
     /** After a failover, these hold the replicas that were given up, until an operator deletes them. */
     private static final Set<String> SET_ASIDE = Set.of("lost", "kept");
 
+    private static final int CONFIGURED_ID_MAX = 65_535;
+
     private SleepFiles() {}
 
-    /** @param live the ids of the databases that exist */
+    /** @param live the ids of the created databases that exist */
     static Verdict check(List<Path> dataFolders, Set<Integer> live) {
         List<String> leftovers = new ArrayList<>();
         int count = 0;
         for (File file :
                 dataFolders.stream().flatMap(folder -> filesIn(folder.toFile())).toList()) {
             Matcher name = NAME.matcher(file.getName());
-            if (name.matches()) {
+            if (name.matches() && Integer.parseInt(name.group(1)) > CONFIGURED_ID_MAX) {
                 count++;
                 if (!live.contains(Integer.parseInt(name.group(1)))) {
                     leftovers.add(file + " belongs to a deleted database");

@@ -352,6 +352,8 @@ class TenantChecksTest {
         Files.createFile(
                 Files.createDirectories(data.resolve("store/groups/g/sleeping")).resolve("db-65538-2e"));
 
+        Files.createFile(data.resolve("store/groups/g/sleeping/db-0-3d"));
+
         assertThat(SleepFiles.check(List.of(data), Set.of(65_538)).isBroken()).isFalse();
         assertThat(SleepFiles.check(List.of(data), Set.of(65_537)).isBroken()).isTrue();
     }
