@@ -70,6 +70,11 @@ record Event(
         };
     }
 
+    /** Whether this is an acknowledged rotation or deletion. */
+    boolean isRevocation() {
+        return isOk() && (kind == Kind.ROTATE || kind == Kind.DELETE);
+    }
+
     /** Whether the node rejected the token itself. */
     boolean isDenied() {
         return error.startsWith("WRONGPASS");

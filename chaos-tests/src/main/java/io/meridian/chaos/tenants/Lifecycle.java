@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Checks that each audit lists exactly the databases that must exist, once, with their labels, and in working order. */
+/** Checks that each audit lists exactly the databases that must exist, with their labels, and in working order. */
 final class Lifecycle {
     private final List<Audit> audits;
     private final Loss loss;
@@ -85,7 +85,7 @@ final class Lifecycle {
             }
         } else if (!has(changes, Kind.CREATE, Event::mayHaveApplied)) {
             report(tenant, "it exists, although every create was refused", changes);
-        } else if (has(changes, Kind.DELETE, delete -> delete.isOk() && !loss.mayUndo(delete))) {
+        } else if (has(changes, Kind.DELETE, Event::isOk)) {
             report(tenant, "it was deleted, and exists", changes);
         } else if (has(
                 changes,

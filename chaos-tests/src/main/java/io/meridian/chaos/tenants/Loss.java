@@ -40,9 +40,9 @@ public record Loss(
                 && event.callNanos() < (nodes.contains(event.node()) ? returnedNanos : cutNanos);
     }
 
-    /** Whether a management request may have been undone. */
+    /** Whether a management request may have been undone. An acknowledged rotation or deletion never is. */
     boolean mayUndo(Event change) {
-        return hasMetadata && change.isChange() && change.mayHaveApplied() && covers(change);
+        return hasMetadata && change.isChange() && change.mayHaveApplied() && !change.isRevocation() && covers(change);
     }
 
     /** Whether a data request may have been served by a copy of the database that was given up. */

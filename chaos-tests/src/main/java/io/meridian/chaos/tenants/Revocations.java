@@ -24,7 +24,6 @@ final class Revocations {
     private int revoked;
     private int lateUses;
     private int usesAfterRestart;
-    private int undone;
 
     Revocations(List<Audit> audits, Loss loss) {
         this.audits = audits;
@@ -70,27 +69,19 @@ final class Revocations {
 
     private void checkRevocation(int tenant, Event seen, List<Event> uses, List<Event> events) {
         List<Event> revocations = events.stream()
-                .filter(event -> (event.kind() == Kind.ROTATE || event.kind() == Kind.DELETE)
-                        && event.isOk()
-                        && seen.precedes(event))
+                .filter(event -> event.isRevocation() && seen.precedes(event))
                 .toList();
-        Event revocation = revocations.stream()
-                .filter(event -> !loss.mayUndo(event))
-                .findFirst()
-                .orElse(null);
-        if (revocation == null) {
-            undone += !revocations.isEmpty() && !audits.isEmpty() && lists(audits.getLast(), tenant, seen.token())
-                    ? 1
-                    : 0;
+        if (revocations.isEmpty()) {
             return;
         }
+        Event revocation = revocations.getFirst();
         revoked++;
         if (audits.stream()
                 .anyMatch(audit -> revocation.returnNanos() < audit.nanos() && lists(audit, tenant, seen.token()))) {
             report(tenant, "the revoked token " + seen.token() + " is current again", revocation);
         }
         Optional<Event> deletion = revocations.stream()
-                .filter(event -> event.kind() == Kind.DELETE && !loss.mayUndo(event))
+                .filter(event -> event.kind() == Kind.DELETE)
                 .findFirst();
         for (Event use : uses) {
             if (!use.isOk() || !revocation.precedes(use)) {
@@ -156,7 +147,7 @@ final class Revocations {
         return TenantChecks.verdict(
                 violations,
                 ("%d revoked tokens stayed invalid. Allowed: %d uses at nodes that had not heard yet, "
-                                + "%d at nodes that had restarted since, %d revocations lost in the failover")
-                        .formatted(revoked, lateUses, usesAfterRestart, undone));
+                                + "%d at nodes that had restarted since")
+                        .formatted(revoked, lateUses, usesAfterRestart));
     }
 }

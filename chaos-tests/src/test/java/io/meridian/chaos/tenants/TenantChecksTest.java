@@ -229,21 +229,28 @@ class TenantChecksTest {
     }
 
     @Test
-    void failoverMayUndoADeletionOnlyWithTheMetadataGroup() {
-        failOver(true, () -> ok(Kind.DELETE, HOME, "", ""));
+    void failoverMayUndoARenameOnlyWithTheMetadataGroup() {
+        failOver(true, () -> ok(Kind.RENAME, HOME, "a", "shop"));
         audit(NODES, listed("t1", "a"));
         assertHolds("lifecycle", "");
-        assertHolds("revocations", "1 revocations lost in the failover");
 
         loss = new Loss(
                 loss.nodes(), false, loss.safeNanos(), loss.cutNanos(), loss.returnedNanos(), Set.of(1), Map.of());
+        assertBroken("lifecycle", "its label is t1");
+    }
+
+    @Test
+    void failoverMayNotUndoADeletion() {
+        failOver(true, () -> ok(Kind.DELETE, HOME, "", ""));
+        audit(NODES, listed("t1", "a"));
+
         assertBroken("lifecycle", "it was deleted, and exists");
         assertBroken("revocations", "is current again");
     }
 
     @Test
-    void failoverMayNotUndoASurvivorsRotation() {
-        failOver(true, () -> ok(Kind.ROTATE, FAR, "b", ""));
+    void failoverMayNotUndoARotation() {
+        failOver(true, () -> ok(Kind.ROTATE, HOME, "b", ""));
         audit(NODES, listed("t1", "a"));
 
         assertBroken("revocations", "is current again");
