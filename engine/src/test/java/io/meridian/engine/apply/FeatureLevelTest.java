@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
@@ -78,7 +79,8 @@ class FeatureLevelTest {
         assertThatThrownBy(() -> apply(older, entry))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessage(
-                        "the group is at level 3, and this version of Meridian knows level 2: start 99.1.0 or newer");
+                        "the group is at level %d, and this version of Meridian knows level %d: start 99.1.0 or newer",
+                        NextVersion.LEVEL, NextVersion.LEVEL - 1);
         assertThat(older.appliedIndex()).isZero();
     }
 
@@ -155,7 +157,7 @@ class FeatureLevelTest {
         CommandBatch read = new CommandBatch(5, 1);
         Batches.write(read, 0, 0, Args.of("GET", "k"));
         CommandBatch database = new CommandBatch(5, 1);
-        Batches.write(database, 1 << 16, 0, Args.of("SET", "k", "v"));
+        Batches.write(database, DatabaseMap.IDS_MAX, 0, Args.of("SET", "k", "v"));
         CommandBatch local = new CommandBatch(5, 1);
         local.transaction(
                 0, new Transaction(List.of(), List.of(new Transaction.Queued(0, Args.of("CLIENT", "ID")))), false);

@@ -327,11 +327,11 @@ class SnapshotTest {
         assertThatThrownBy(() -> load(longer))
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessageContaining("trailing data");
-        for (int version : new int[] {4, 6}) {
+        for (int version : new int[] {4, 7}) {
             file[8] = (byte) version;
             assertThatThrownBy(() -> load(file))
                     .hasMessage("a snapshot in format " + version
-                            + ", written by another version of Meridian; this version reads format 5");
+                            + ", written by another version of Meridian; this version reads format 5 or 6");
         }
     }
 
