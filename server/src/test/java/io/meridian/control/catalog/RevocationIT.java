@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.router.acl.Credentials;
+import io.meridian.router.acl.SigningKey;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.ManagementClient.Answer;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Revokes access while regions are down, and then loses region ap, which has the metadata group. */
+@Tag("long")
+final class RevocationIT {
+    private static final ClusterPlan PLAN = ClusterPlan.threeRegions(1)
+            .with("timeouts: {request: 2s}")
+            .with(Tenants.TOKEN_KEY + "\n  accounts: {alice: {key: alice-key}, bob: {key: bob-key}}");
+
+    @TempDir
+    private Path folder;
+
+    /** Repeats a request while its outcome is unknown, as the error asks. */
+    private static Answer settled(Supplier<Answer> request) {
+        AtomicReference<Optional<Answer>> last = new AtomicReference<>(Optional.empty());
+        Await.until(() -> "a definite answer: " + last.get(), () -> {
+            last.set(Optional.of(request.get()));
+            return last.get().orElseThrow().status() < 500;
+        });
+        return last.get().orElseThrow();
+    }
+
+    /** Whether a node lets a token in at this moment. */
+    private static boolean admits(LocalCluster cluster, String node, String token) {
+        Credentials credentials = cluster.node(node).router().credentials();
+        try {
+            return credentials.open(Bytes.of(token)).isPresent();
+        } catch (CommandException undecided) {
+            return false;
+        }
+    }
+
+    @Test
+    void aRevocationIsAcknowledgedOnlyOnceItSurvivesTheLossOfItsRegion() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            Tenant deleted = createForAlice(tenants, "deleted");
+            Tenant leaked = createForAlice(tenants, "leaked");
+            JsonNode key = alice.post("/v2/api-key", "{'name':'ci'}").ok();
+            String team = alice.post("/v2/team", "{'team_name':'blue'}")
+                    .ok()
+                    .get("team_id")
+                    .asText();
+            String bob = "{'team_id':'" + team + "','member_email':'bob'";
+            alice.post("/v2/teams/member", bob + ",'member_role':'dev'}").ok();
+            List<Supplier<Answer>> deletions = List.of(
+                    () -> alice.delete("/v2/redis/database/" + deleted.uuid()),
+                    () -> alice.delete("/v2/api-key/" + key.get("api_key_id").asText()),
+                    () -> alice.send("DELETE", "/v2/teams/member", bob + "}"));
+            Supplier<Answer> rotation = () -> alice.post("/v2/redis/reset-password/" + leaked.uuid(), "");
+            CatalogRecoveryIT.awaitLearners(cluster, "us-1");
+            cluster.kill("eu-1", "us-1");
+
+            String unsafe = "not yet safe from the loss of region ap";
+            rotation.get().fails(504, unsafe);
+            for (Supplier<Answer> deletion : deletions) {
+                deletion.get().fails(504, unsafe);
+                deletion.get().fails(504, unsafe);
+            }
+            assertThat(admits(cluster, "ap-1", deleted.token())).isFalse();
+            assertThat(admits(cluster, "ap-1", leaked.token())).isFalse();
+
+            // One other region is enough.
+            cluster.start("eu-1");
+            deletions.forEach(deletion -> assertThat(settled(deletion).status()).isIn(200, 404));
+            String token = settled(rotation).ok().get("rest_token").asText();
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            String dryRun = "fail-over?from=ap&to=us&dry-run";
+            assertThat(operator.runUntilDone("us-1", dryRun)).contains("respond in region eu: DELETED DATABASES");
+            cluster.start("eu-1");
+            Await.until(
+                    "the dry run finds the other region",
+                    () -> !operator.runUntilDone("us-1", dryRun).contains("MAY COME BACK"));
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
+
+            Await.until("the new token works", () -> admits(cluster, "us-1", token));
+            assertThat(admits(cluster, "us-1", deleted.token())).isFalse();
+            assertThat(admits(cluster, "us-1", leaked.token())).isFalse();
+            ManagementClient inUs = alice.at(cluster.consoleUrl("us-1"));
+            assertThat(inUs.as("alice", key.get("api_key").asText())
+                            .get("/v2/teams")
+                            .status())
+                    .isEqualTo(401);
+            assertThat(inUs.get("/v2/teams/" + team).ok()).hasSize(1);
+
+            // The lost region still has this token when it returns. The distance delays its first fetch.
+            settled(() -> inUs.post("/v2/redis/reset-password/" + leaked.uuid(), ""))
+                    .ok();
+            cluster.roundTripMillis(300);
+            cluster.start("ap-1");
+            Await.until(
+                    "ap-1 knows of the failover",
+                    () -> cluster.node("ap-1")
+                                    .catalog()
+                                    .groups()
+                                    .topology()
+                                    .metadataGroup()
+                                    .lineage()
+                                    .getEpoch()
+                                    .getNumber()
+                            != 0);
+            Await.until("ap-1 has the new records", () -> {
+                assertThat(admits(cluster, "ap-1", token)).isFalse();
+                return !tenants.knowsToken("ap-1", token);
+            });
+        }
+    }
+
+    private static Tenant createForAlice(Tenants tenants, String label) {
+        DatabaseRecord.Builder draft = Tenants.draft(label, "ap").setOwner("alice");
+        draft.getPlacementBuilder().addReadRegions("eu").addReadRegions("us");
+        return tenants.create("ap-1", draft);
+    }
+
+    private static ManagementClient signed(LocalCluster cluster, String node, SigningKey key) {
+        String url = cluster.restUrl(node);
+        String input = "(\"@method\" \"@authority\" \"@path\" \"@query\");created=%d;nonce=\"%s\";keyid=\"%s\""
+                .formatted(Instant.now().getEpochSecond(), UUID.randomUUID(), key.id());
+        String base = """
+                "@method": GET
+                "@authority": %s
+                "@path": /incr/n
+                "@query": ?
+                "@signature-params": %s""".formatted(URI.create(url).getAuthority(), input);
+        String signature = Base64.getEncoder().encodeToString(key.sign(base.getBytes(StandardCharsets.UTF_8)));
+        Map<String, String> headers = Map.of("Signature-Input", "sig=" + input, "Signature", "sig=:" + signature + ":");
+        return new ManagementClient(url, headers);
+    }
+
+    @Test
+    void aSignatureFromBeforeAFailoverIsRefused() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 1, 0, "").with(Tenants.TOKEN_KEY);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant tenant = tenants.create("ap-1", "shop");
+            String keyId = tenant.name() + "/default";
+            SigningKey key;
+            try (Client client = tenants.client("eu-1", tenant)) {
+                key = new SigningKey(keyId, client.field("ACL SIGNINGKEY default " + tenant.token(), keyId));
+            }
+            // The new epoch cannot tell this request from one that ran in the entries that it has lost.
+            ManagementClient captured = signed(cluster, "eu-1", key);
+            cluster.kill("ap-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            assertThat(settled(() -> captured.get("/incr/n")).status()).isEqualTo(401);
+            assertThat(settled(() -> signed(cluster, "eu-1", key).get("/incr/n"))
+                            .body())
+                    .isEqualTo("{\"result\":1}");
+        }
+    }
+}
