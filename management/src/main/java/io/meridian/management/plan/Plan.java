@@ -2,7 +2,6 @@
 package io.meridian.management.plan;
 
 import io.meridian.proto.LimitsRecord;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +21,6 @@ public record Plan(String name, LimitsRecord limits, boolean isOffered) {
         LimitsRecord free = base().setMemoryBytes(256 * MIB)
                 .setConnections(100)
                 .setCommandsPerSecond(1_000)
-                .setSleepAfterMillis(Duration.ofMinutes(15).toMillis())
                 .build();
         plans.add(new Plan("free", free, true));
         plans.add(custom("payg"));

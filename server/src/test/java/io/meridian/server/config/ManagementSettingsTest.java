@@ -82,6 +82,8 @@ final class ManagementSettingsTest {
         assertThat(plans.find("own").orElseThrow().limits().hasSleepAfterMillis())
                 .isTrue();
         assertThat(plans.all())
+                .allMatch(plan -> plan.name().equals("own") || !plan.limits().hasSleepAfterMillis());
+        assertThat(plans.all())
                 .allMatch(
                         plan -> plan.limits().hasMemoryBytes() && plan.limits().hasConnections());
     }
