@@ -117,8 +117,15 @@ public final class ActiveExpiry {
         NumberedKeys keys = group.at(database, number);
         int removed = 0;
         while (keys.expiries.firstExpiry() <= nowMillis && removed < limit) {
-            Bytes key = Slot.key(Objects.requireNonNull(keys.expiries.first()));
-            group.remove(database, number, key, nowMillis, KeyEvent.EXPIRED);
+            Object slot = Objects.requireNonNull(keys.expiries.first());
+            group.auxiliary()
+                    .storage()
+                    .removedExpired(
+                            database,
+                            Slot.memoryBytes(slot),
+                            group.wallSecond(Slot.expiry(slot)),
+                            group.wallSecond(nowMillis));
+            group.remove(database, number, Slot.key(slot), nowMillis, KeyEvent.EXPIRED);
             removed++;
         }
         if (removed > 0) {

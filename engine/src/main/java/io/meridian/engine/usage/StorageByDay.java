@@ -57,11 +57,11 @@ public final class StorageByDay {
         }
     }
 
-    /** Takes back what was counted since an earlier time for bytes that turned out to belong to another group. */
-    void refund(long foreignBytes, long fromSecond, long nowSecond) {
+    /** Takes back what was counted since an earlier time for bytes that had expired, or belonged to another group. */
+    void refund(long excessBytes, long fromSecond, long nowSecond) {
         advance(nowSecond);
         closeDay();
-        days = spread(days, -foreignBytes, fromSecond, nowSecond);
+        days = spread(days, -excessBytes, fromSecond, nowSecond);
     }
 
     /** Adds what another group has counted, including the time up to now. */

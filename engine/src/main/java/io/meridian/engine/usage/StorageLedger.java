@@ -28,6 +28,12 @@ public final class StorageLedger {
     /** The feature level from which storage is metered: {@code FeatureLevels.LEVEL_3}. */
     public static final int LEVEL = 3;
 
+    /** An awake database removes its expired keys sooner than this. */
+    private static final long REFUND_SECONDS_MIN = 2;
+
+    /** A sleeper is visited after an hour. A key that expired much earlier may have been restored since. */
+    private static final long REFUND_SECONDS_MAX = 2 * 3_600;
+
     private static final int TOUCHED_INITIAL = 16;
 
     private final KeyOwnerships ownerships;
@@ -148,6 +154,14 @@ public final class StorageLedger {
             long uncounted = Math.min(bytes, account.arrivedBytes);
             account.arrivedBytes -= uncounted;
             account.history.refund(bytes - uncounted, account.unsettledSecond, nowSecond);
+        }
+    }
+
+    /** Takes back what was counted for a key between its expiry and its removal, which sleep delays. */
+    public void removedExpired(int database, long bytes, long expirySecond, long nowSecond) {
+        Account account = nowSecond - expirySecond < REFUND_SECONDS_MIN ? null : accounts.get(database);
+        if (account != null && ownerships.partial(database) == null) {
+            account.history.refund(bytes, Math.max(expirySecond, nowSecond - REFUND_SECONDS_MAX), nowSecond);
         }
     }
 

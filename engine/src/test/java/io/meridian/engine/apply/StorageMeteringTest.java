@@ -16,6 +16,7 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.connection.UsageCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -178,15 +180,23 @@ class StorageMeteringTest {
     void theHistoryIsTheIntegralOfTheSize(long seed) {
         Random random = new Random(seed);
         Map<Long, Long> expected = new HashMap<>();
+        Map<String, Expiring> expiring = new HashMap<>();
         for (int i = 0; i < 60; i++) {
             String key = "k" + random.nextInt(5);
-            switch (random.nextInt(8)) {
+            int kind = random.nextInt(8);
+            switch (kind) {
                 case 0 -> us.run("FLUSHALL");
                 case 1 -> us.apply(us.entries.expire(us.millis(), 10));
                 case 2 -> us.run("SET " + key + " v EX " + (1 + random.nextInt(50_000)));
                 case 3 -> us.run("HSETEX h EX 9000 FIELDS 1 " + key + " " + "x".repeat(1 + random.nextInt(500)));
                 case 4 -> us.run("EVAL 'return redis.call(\"DEL\", KEYS[1])' 1 " + key);
                 default -> us.run("APPEND " + key + " " + "x".repeat(1 + random.nextInt(500)));
+            }
+            switch (kind) {
+                case 0 -> expiring.clear();
+                case 1 -> refundExpired(expiring, expected);
+                case 3 -> {}
+                default -> expiring.compute(key, (_, _) -> expiringOf(key));
             }
             long size = us.state.memoryBytes(0);
             for (long end = second + (random.nextBoolean() ? 0 : random.nextInt(30_000)); second < end; second++) {
@@ -196,6 +206,26 @@ class StorageMeteringTest {
         expected.values().removeIf(byteSeconds -> byteSeconds == 0);
 
         assertThat(us.days()).isEqualTo(expected).hasSizeGreaterThan(2);
+    }
+
+    private record Expiring(long second, long bytes) {}
+
+    private @Nullable Expiring expiringOf(String key) {
+        KeyspaceView keys = us.state.view(0, 0, us.millis(), 0);
+        long millis = keys.expiryOf(Bytes.of(key)).orElse(KeyspaceView.NEVER);
+        return millis == KeyspaceView.NEVER
+                ? null
+                : new Expiring(millis / 1_000, keys.memoryOf(Bytes.of(key)).orElseThrow());
+    }
+
+    /** Takes back up to two hours of each key that has just been removed. */
+    private void refundExpired(Map<String, Expiring> expiring, Map<Long, Long> days) {
+        for (Expiring key : expiring.values()) {
+            for (long at = Math.max(key.second, second - 7_200); at < second; at++) {
+                days.merge(at / DAY - FIRST_DAY, -key.bytes, Long::sum);
+            }
+        }
+        expiring.values().removeIf(key -> key.second <= second);
     }
 
     @Test
@@ -317,6 +347,17 @@ class StorageMeteringTest {
         second += 1_000;
 
         assertThat(us.total() + eu.total()).isEqualTo(kept * (second - start) + (size - kept) * 1_000);
+    }
+
+    @Test
+    void aKeyThatIsRemovedLateCountsOnlyUntilItsExpiry() {
+        long kept = us.run("SET kept v");
+        long size = us.run("SET k v EX 1000");
+
+        second += 4_600;
+        us.apply(us.entries.expire(us.millis(), 10));
+
+        assertThat(us.total()).isEqualTo(kept * 4_600 + (size - kept) * 1_000);
     }
 
     @Test
