@@ -9,10 +9,12 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.database.OpenDatabases;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +212,7 @@ public final class CommandBatch {
      * <p>The reply count stays the same, even if the group has already applied the original batch.
      */
     public CommandBatch without(BitSet positions) {
-        CommandBatch rest = new CommandBatch(origin, sequence);
+        CommandBatch rest = emptyCopy();
         ByteReader in = new ByteReader(bytes.toBytes());
         ItemReader reader = new ItemReader();
         for (int position = 0; position < items.size(); position++) {
@@ -226,10 +228,49 @@ public final class CommandBatch {
             }
             rest.items.add(item);
         }
-        rest.writes = writes;
-        rest.featureLevel = featureLevel;
-        rest.addsNothing = addsNothing;
         return rest;
+    }
+
+    /**
+     * A copy in which the commands that need the keys of these databases return an error, and the others stay.
+     *
+     * <p>The error of a write is in the log, so a batch that is sent again gets the same replies, whichever copy was
+     * applied first. Needs feature level 3.
+     */
+    public CommandBatch refusing(Map<Integer, Reply.Failure> byDatabase, CommandTable commands) {
+        CommandBatch rest = emptyCopy();
+        ByteReader in = new ByteReader(bytes.toBytes());
+        ItemReader reader = new ItemReader();
+        for (Item item : items) {
+            Reply.Failure failure = byDatabase.get(item.database());
+            if (item.query() != null) {
+                // A read wakes the database that it names.
+                rest.items.add(failure == null ? item : new Item(OpenDatabases.SYSTEM_ID, 0, _ -> failure));
+                continue;
+            }
+            int start = in.at();
+            ItemReader.Content write = reader.next(in);
+            if (failure != null && KeyNeeds.needsKeys(write, commands)) {
+                CommandCodec.writeCommand(
+                        rest.bytes, item.database(), item.number(), Args.of("MERIDIAN", "REFUSE", failure.line()));
+            } else {
+                rest.bytes.raw(in.array(), start, in.at() - start);
+            }
+            rest.items.add(item);
+        }
+        rest.ackedBelow = ackedBelow;
+        rest.timesAll = timesAll;
+        rest.isTraced = isTraced;
+        rest.accounts = accounts;
+        return rest;
+    }
+
+    private CommandBatch emptyCopy() {
+        CommandBatch copy = new CommandBatch(origin, sequence);
+        copy.writes = writes;
+        copy.featureLevel = featureLevel;
+        copy.addsNothing = addsNothing;
+        return copy;
     }
 
     /** The number of commands including reads, which is also the number of replies. */

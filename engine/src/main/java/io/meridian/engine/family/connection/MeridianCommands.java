@@ -5,6 +5,7 @@ import static io.meridian.engine.command.Family.MERIDIAN;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.DIAGNOSTIC;
 import static io.meridian.engine.command.Flag.FAST;
+import static io.meridian.engine.command.Flag.FROM_NODES;
 import static io.meridian.engine.command.Flag.LOADING;
 import static io.meridian.engine.command.Flag.NEEDS_CONNECTION;
 import static io.meridian.engine.command.Flag.NOSCRIPT;
@@ -20,6 +21,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
+import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Help;
 import io.meridian.engine.command.KeySpec;
@@ -39,6 +41,7 @@ public final class MeridianCommands {
     private static final Flag[] DIGEST = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI, DIAGNOSTIC};
     private static final Flag[] USERS = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, NO_MULTI};
     private static final Flag[] IDEMPOTENT = {NEEDS_CONNECTION, ADMIN, NOSCRIPT, RUNS_IN_MULTI};
+    private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, STALE};
 
     public static final List<Command> ALL = List.of(
             MERIDIAN.container("MERIDIAN", SINCE, NEEDS_CONNECTION),
@@ -50,12 +53,20 @@ public final class MeridianCommands {
                     .atLevel(2),
             MERIDIAN.local("MERIDIAN|DIGEST", 2, SINCE, _ -> MeridianCommands::digest, DIGEST),
             MERIDIAN.read("MERIDIAN|USERS", 2, KeySpec.NONE, SINCE, _ -> MeridianCommands::users, USERS),
+            MERIDIAN.write("MERIDIAN|REFUSE", 3, KeySpec.NONE, "0.3.0", MeridianCommands::refuse, INTERNAL)
+                    .atLevel(FeatureLevels.LEVEL_3),
             UsageCommands.USAGE,
             UsageCommands.USED,
             UsageCommands.USAGE_OF,
             MERIDIAN.local("MERIDIAN|HELP", 2, SINCE, _ -> _ -> help(), NEEDS_CONNECTION, LOADING, STALE));
 
     private MeridianCommands() {}
+
+    /** MERIDIAN REFUSE error. See {@code CommandBatch.refusing}. */
+    private static Command.Mutation refuse(Args args) {
+        Reply failure = new Reply.Failure(args.bytesAt(2).copy());
+        return (_, _) -> failure;
+    }
 
     private static Response digest(Session session) {
         return session.host().digests(session.client().databaseId());
