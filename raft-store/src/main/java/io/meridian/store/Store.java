@@ -125,6 +125,7 @@ public final class Store implements AutoCloseable {
         this.memory = new MemoryBudget(
                 MemoryRules.of(options.tuning().memoryBytesMax()),
                 () -> memoryBytes() - sleep.reclaimableBytes(),
+                sleep::headroomBytes,
                 HeapSpace.ofProcess()::isFull);
         this.pauses =
                 new MemoryPauses(walkMemory::heapBytes, () -> memory.rules().bytesMax(), clock::nanos);

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.notify.Effects;
+import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.sleep.SleepRule;
 import io.meridian.store.state.DatabaseWalk;
 import java.nio.file.Files;
@@ -16,8 +18,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +199,40 @@ final class SleepTest {
 
             assertThat(cluster.isAsleep("a", 1) && cluster.isAsleep("far", 1)).isTrue();
             cluster.nodes.awaitEqualDigests();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCacheWithoutALimitLeavesRoomForTheDatabasesInUse() throws Exception {
+        long limit = 4 << 20;
+        try (SleepingCluster cluster = new SleepingCluster(directory, List.of("a"), List.of(), limit)) {
+            Store store = cluster.nodes.running("a").store();
+            store.databaseRules(
+                    0, new MemoryRules.DatabaseRules(Optional.empty(), Optional.of(EvictionPolicy.ALLKEYS_LRU)));
+            for (int database = 1; database <= 4; database++) {
+                cluster.fill(database, 0, 200);
+            }
+            int[] cached = {0};
+            int[] calmRounds = {0};
+
+            eventually("the cache turns over while nothing wakes", () -> {
+                long wakes = cluster.wakes("a");
+                cluster.run(
+                        0,
+                        IntStream.range(cached[0], cached[0] + 100)
+                                .mapToObj(i -> "SET k" + i + " " + VALUE)
+                                .toArray(String[]::new));
+                cached[0] += 100;
+                for (int database = 1; database <= 4; database++) {
+                    assertThat(cluster.read("a", database, "GET k199")).isEqualTo(bulk(VALUE));
+                }
+                boolean isCalm = cluster.nodes.leader().evictedKeys() > 0 && cluster.wakes("a") == wakes;
+                calmRounds[0] = isCalm ? calmRounds[0] + 1 : 0;
+                return calmRounds[0] == 20;
+            });
+
+            assertThat(store.memoryBytes(0)).isGreaterThan(limit / 2);
         }
     }
 

@@ -25,6 +25,9 @@ public final class MemoryBudget {
     /** Commands that Redis allows when memory is full may exceed the limit by the limit divided by this. */
     private static final int OVERDRAWN_DIVISOR = 4;
 
+    /** A cache gives way to other databases only above the limit divided by this. */
+    private static final int CACHE_FLOOR_DIVISOR = 8;
+
     /** Replaying the logs at startup may exceed the limit by the limit divided by this. */
     private static final int REPLAY_DIVISOR = 16;
 
@@ -39,6 +42,7 @@ public final class MemoryBudget {
     private static final long BYTES_MAX = 1L << 60;
 
     private final LongSupplier used;
+    private final LongSupplier headroom;
     private final BooleanSupplier isHeapFull;
     private final RuleOverrides overrides = new RuleOverrides();
     private volatile MemoryRules rules;
@@ -64,6 +68,12 @@ public final class MemoryBudget {
      * @param isHeapFull see {@link HeapSpace}
      */
     public MemoryBudget(MemoryRules rules, LongSupplier used, BooleanSupplier isHeapFull) {
+        this(rules, used, () -> 0, isHeapFull);
+    }
+
+    /** @param headroom the bytes that a cache without a limit of its own leaves to databases that could sleep */
+    public MemoryBudget(MemoryRules rules, LongSupplier used, LongSupplier headroom, BooleanSupplier isHeapFull) {
+        this.headroom = headroom;
         this.rules = rules.with(overrides);
         this.areRulesCommon = rules.hasSingleLimit();
         this.used = used;
@@ -109,8 +119,18 @@ public final class MemoryBudget {
      * @param leftOnNode the free bytes on the fullest node that has the database
      */
     public long freeBytesFor(int database, long databaseBytes, long leftOnNode) {
-        long left = leftOnNode + lent.to(database);
+        long left = leftOnNode + lent.to(database) - headroomLeftBy(database, databaseBytes + leftOnNode);
         return Math.min(left < 0 ? -shareOf(-left, databaseBytes) : left, rules.bytesMaxOf(database) - databaseBytes);
+    }
+
+    /** @param availableBytes the size that the database could have otherwise */
+    private long headroomLeftBy(int database, long availableBytes) {
+        EvictionPolicy policy = rules.policyOf(database);
+        // With a volatile policy it may have nothing to evict, and its writes would be refused.
+        if (!policy.evicts() || policy.isVolatile() || rules.bytesMaxOf(database) < rules.bytesMax()) {
+            return 0;
+        }
+        return Math.clamp(availableBytes - rules.bytesMax() / CACHE_FLOOR_DIVISOR, 0L, headroom.getAsLong());
     }
 
     private long shareOf(long debt, long databaseBytes) {

@@ -12,6 +12,8 @@ import io.meridian.store.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,8 +26,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Keeps the resident databases of all groups of a node within its memory limit, by putting the least recently used ones
@@ -40,8 +44,17 @@ public final class SleepScheduler {
     /** Until the limit itself is reached, only a database that has been idle this long sleeps early. */
     private static final long IDLE_MILLIS_MIN = 5_000;
 
+    /** Caches leave the limit divided by this free beside the databases in use, because eviction lags behind writes. */
+    private static final int MARGIN_DIVISOR = 16;
+
     /** A wake may exceed the limit if nothing else can sleep, up to this share of the heap. */
     private static final int HEAP_PERCENT_MAX = 80;
+
+    /** The heap that a database takes apart from its keys, asleep or not: its record, routes and statistics. */
+    private static final long DATABASE_BYTES = 10 << 10;
+
+    /** Those bytes and the resident keys together may take the limit, or this share of the heap if that is more. */
+    private static final int SHARED_HEAP_PERCENT = 60;
 
     /** After a file could not be written, no database counts as able to sleep for this long. */
     private static final long FAILED_MILLIS = 5_000;
@@ -82,10 +95,18 @@ public final class SleepScheduler {
     // The bytes of the databases that are being loaded.
     private final AtomicLong reservedBytes = new AtomicLong();
     private volatile IntFunction<SleepRule> rules = _ -> SleepRule.NEVER;
+    private volatile IntSupplier databaseCount = () -> 0;
     private volatile long failedMillis = -FAILED_MILLIS;
     private volatile long nextReliefMillis;
 
+    // The databases that were put to sleep for room although they were in use.
+    private final Map<Part, Victim> displaced = new ConcurrentHashMap<>();
+    // The bytes of those and of the resident ones in use, as of the last second; 0 while memory is ample.
+    private volatile long inUseBytes;
+
     private record Victim(ReplicaSleep replica, Candidate database) {}
+
+    private record Part(ReplicaSleep replica, int database) {}
 
     /**
      * @param self the node's name
@@ -122,6 +143,11 @@ public final class SleepScheduler {
      */
     public void rules(IntFunction<SleepRule> byDatabase) {
         rules = byDatabase;
+    }
+
+    /** Sets the source of the number of databases, each of which leaves less memory for resident keys. */
+    public void databaseCount(IntSupplier count) {
+        databaseCount = count;
     }
 
     SleepRule ruleOf(int database) {
@@ -191,13 +217,22 @@ public final class SleepScheduler {
      * The largest one in use does count, so that no database outgrows the memory that it can get.
      */
     public long reclaimableBytes() {
-        long sleepable = 0;
+        long sleepable = sum(StateMemory::sleepableBytes);
+        return sleepable == 0 || !canWrite() ? 0 : Math.max(0, sleepable - largestSleepableBytes());
+    }
+
+    private long largestSleepableBytes() {
         long largest = 0;
         for (ReplicaSleep replica : replicas) {
-            sleepable += replica.memory().sleepableBytes();
             largest = Math.max(largest, replica.memory().largestSleepableBytes());
         }
-        return sleepable == 0 || !canWrite() ? 0 : Math.max(0, sleepable - largest);
+        return largest;
+    }
+
+    /** The bytes that caches should leave free, so that the databases in use stay in memory together. */
+    public long headroomBytes() {
+        long inUse = inUseBytes;
+        return inUse == 0 || !canWrite() ? 0 : Math.max(0, inUse - largestSleepableBytes()) + limit() / MARGIN_DIVISOR;
     }
 
     private boolean canWrite() {
@@ -212,7 +247,10 @@ public final class SleepScheduler {
     }
 
     private long limit() {
-        return Math.min(limitBytes.getAsLong(), heapLimit());
+        long configured = limitBytes.getAsLong();
+        long limit = Math.min(configured, heapLimit());
+        long shared = Math.max(configured, heapBytes.getAsLong() / 100 * SHARED_HEAP_PERCENT);
+        return Math.clamp(shared - DATABASE_BYTES * databaseCount.getAsInt(), limit / 4, limit);
     }
 
     private long heapLimit() {
@@ -226,8 +264,7 @@ public final class SleepScheduler {
 
     /** Starts putting databases to sleep if memory is getting short. Call it on every tick. */
     public void tick() {
-        if (residentBytes() > limit() / 100 * SHORT_PERCENT
-                && sum(StateMemory::sleepableBytes) > 0
+        if ((isShort() || inUseBytes > 0 || !displaced.isEmpty())
                 && millis() >= nextReliefMillis
                 && isRelieving.compareAndSet(false, true)) {
             writer.execute(() -> {
@@ -238,10 +275,33 @@ public final class SleepScheduler {
         }
     }
 
+    private boolean isShort() {
+        return residentBytes() > limit() / 100 * SHORT_PERCENT && sum(StateMemory::sleepableBytes) > 0;
+    }
+
+    private boolean isInUse(Victim victim) {
+        return millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN;
+    }
+
+    private void measureUse(List<Victim> resident) {
+        displaced
+                .values()
+                .removeIf(victim -> !isInUse(victim) || victim.replica.stubOf(victim.database.database()) == null);
+        inUseBytes = displaced.isEmpty() && residentBytes() < limit() / 2
+                ? 0
+                : Stream.concat(resident.stream().filter(this::isInUse), displaced.values().stream())
+                        .mapToLong(victim -> victim.database.bytes())
+                        .sum();
+    }
+
     private void relieve() {
-        for (Victim victim : leastRecentlyUsed()) {
-            if (residentBytes() <= limit() / 100 * RELIEVED_PERCENT
-                    || millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN) {
+        List<Victim> victims = leastRecentlyUsed();
+        measureUse(victims);
+        if (!isShort()) {
+            return;
+        }
+        for (Victim victim : victims) {
+            if (residentBytes() <= limit() / 100 * RELIEVED_PERCENT || isInUse(victim)) {
                 return;
             }
             victim.replica.sleepIfUnusedSince(victim.database);
@@ -277,6 +337,10 @@ public final class SleepScheduler {
      *     room and the disk none either
      */
     boolean reserve(long bytes, boolean isRequired, BooleanSupplier isCancelled) {
+        if (!isRequired && sum(StateMemory::pinnedBytes) + bytes > heapLimit()) {
+            // It cannot fit, so no other database is put to sleep for it.
+            return false;
+        }
         while (true) {
             makingRoom.lock();
             try {
@@ -319,7 +383,12 @@ public final class SleepScheduler {
             if (!exceedsLimit(bytes)) {
                 return false;
             }
-            hasFailed |= !victim.replica.sleepForRoom(victim.database.database());
+            int database = victim.database.database();
+            if (!victim.replica.sleepForRoom(database)) {
+                hasFailed = true;
+            } else if (isInUse(victim)) {
+                displaced.put(new Part(victim.replica, database), victim);
+            }
         }
         return hasFailed;
     }

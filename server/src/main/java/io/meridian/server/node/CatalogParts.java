@@ -41,6 +41,7 @@ public final class CatalogParts implements AutoCloseable {
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);
         store.sleep().rules(new SleepRules(config, router.catalog()));
+        store.sleep().databaseCount(router.catalog()::size);
         tick();
     }
 
