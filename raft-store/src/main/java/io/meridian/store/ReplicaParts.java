@@ -32,11 +32,14 @@ import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.LaggingReplicas;
 import io.meridian.store.raft.LeaderLog;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.raft.SnapshotOffers;
+import io.meridian.store.raft.SnapshotRecovery;
 import io.meridian.store.raft.SnapshotSchedule;
 import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
 import io.meridian.store.read.ReadQuorum;
+import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileClient;
 import io.meridian.store.sleep.SleepGate;
@@ -74,6 +77,7 @@ final class ReplicaParts {
     final Leadership leadership;
     final FreshnessAnswers freshnessAnswers;
     final SnapshotSchedule snapshots;
+    final SnapshotOffers offers;
     final Followers followers;
     final ReplicaTicker ticker;
     final LeaderTransfer transfer;
@@ -143,7 +147,8 @@ final class ReplicaParts {
                 raft.guard(),
                 nodeClock);
         this.members = new Members(context, replica, raft, folder, freshness, applier, batcher);
-        this.gate = new SleepGate(context, sleep, batcher, members::refusal);
+        this.gate =
+                new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
         this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate);
         this.snapshots = new SnapshotSchedule(
                 group,
@@ -188,6 +193,13 @@ final class ReplicaParts {
                 context.commands().levels(), raft.configuration(), context.transport(), state, batcher);
         this.transfer = LeaderTransfer.of(context, peerDisks, members, followers, batcher, raft, leadership);
         this.offline = new OfflineReads(context, folder, raft, state, progress, freshness, clock, wallMicros);
+        this.offers = new SnapshotOffers(
+                context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
+        applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
+    }
+
+    private void resign() {
+        transfer.resign(() -> leadership.onSteppedDown("it cannot apply an entry"));
     }
 
     /** See {@link Replica#status}. */

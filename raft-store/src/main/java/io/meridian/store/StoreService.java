@@ -14,6 +14,8 @@ import io.meridian.proto.ReplaceAnswer;
 import io.meridian.proto.ReplaceRequest;
 import io.meridian.proto.SleepFileChunk;
 import io.meridian.proto.SleepFileRequest;
+import io.meridian.proto.SnapshotChunk;
+import io.meridian.proto.SnapshotRequest;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.eviction.PeerMemory;
@@ -143,6 +145,15 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     public void readSleepFile(SleepFileRequest request, StreamObserver<SleepFileChunk> answer) {
         replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
                 .ifPresent(replica -> replica.sleep().repair().serve(request, chunk -> {
+                    answer.onNext(chunk);
+                    answer.onCompleted();
+                }));
+    }
+
+    @Override
+    public void readSnapshot(SnapshotRequest request, StreamObserver<SnapshotChunk> answer) {
+        replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
+                .ifPresent(replica -> replica.parts().offers.serve(request, chunk -> {
                     answer.onNext(chunk);
                     answer.onCompleted();
                 }));

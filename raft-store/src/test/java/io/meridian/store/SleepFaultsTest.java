@@ -6,12 +6,15 @@ import static io.meridian.store.SleepingCluster.VALUE;
 import static io.meridian.store.SleepingCluster.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.family.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -70,11 +73,13 @@ final class SleepFaultsTest {
 
             assertThat(cluster.read("a", 1, "GET k1").toString())
                     .contains("MISCONF", "damaged", file.getFileName().toString());
-            assertThat(TestClient.get(
-                            TestClient.submit(cluster.nodes.leader(), cluster.batch(1, List.of("SETNX k1 other")))))
-                    .isInstanceOfSatisfying(
-                            TestClient.Result.Failed.class,
-                            failed -> assertThat(failed.outcome()).isEqualTo(CommandBatch.Outcome.TAKES_NO_WRITES));
+            CommandBatch shared = cluster.batch(1, List.of("SETNX k1 other", "GET k1", "PUBLISH news hello"));
+            Args neighbours = Args.of("INCR", "n");
+            shared.write(2, 0, AllCommands.TABLE.require(neighbours).spec(), neighbours);
+            List<Reply> replies =
+                    TestClient.untilApplied(cluster.nodes::leader, shared).replies();
+            assertThat(replies.subList(0, 2)).allMatch(reply -> reply.toString().contains("MISCONF"));
+            assertThat(replies.subList(2, 4)).containsExactly(Reply.ZERO, Reply.ONE);
             assertThat(cluster.run(2, "SET k v")).containsExactly(Reply.OK);
             assertThat(new Verifier(cluster.nodes.running("a").store())
                             .verify(cluster.nodes.leader())
@@ -86,6 +91,98 @@ final class SleepFaultsTest {
             eventually(
                     "the restored file is used",
                     () -> cluster.read("a", 1, "GET k1").equals(bulk(VALUE)));
+            // Its origin may not have received the replies.
+            assertThat(TestClient.untilApplied(cluster.nodes::leader, shared).replies())
+                    .containsExactly(replies.getFirst(), bulk(VALUE), Reply.ZERO, Reply.ONE);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aReplicaWhoseLostFileIsOutdatedElsewhereContinuesFromAPeersSnapshot() throws Exception {
+        try (SleepingCluster cluster = new SleepingCluster(directory, List.of("a"), List.of("far"), Long.MAX_VALUE)) {
+            cluster.fill(1, 0, 100);
+            cluster.sleepEverywhere(1);
+            cluster.snapshot("far");
+            Path file = cluster.fileOf("far", 1);
+            cluster.nodes.stop("far");
+            SleepingCluster.damage(file);
+            cluster.run(1, "INCR n");
+            for (Path outdated : cluster.filesOf("a", 1)) {
+                Files.delete(outdated);
+            }
+            cluster.fill(2, 0, 100);
+            cluster.sleep("a", 2);
+            for (int from = 0; from < 2_400; from += 200) {
+                cluster.fill(0, from, from + 200);
+            }
+
+            cluster.nodes.start("far");
+
+            cluster.awaitCaughtUp();
+            assertThat(cluster.run(1, "INCR n")).containsExactly(Reply.Int.of(2));
+            cluster.nodes.awaitEqualDigests();
+            assertThat(cluster.isAsleep("far", 2)).isTrue();
+            Path snapshots = cluster.nodes.groupDirectoryOf("far").resolve("snapshot");
+            eventually(
+                    "its own snapshot is replaced",
+                    () -> Stream.of(Objects.requireNonNull(snapshots.toFile().list()))
+                            .noneMatch(
+                                    name -> Files.exists(snapshots.resolve(name).resolve(file.getFileName()))));
+            cluster.nodes.crash("far");
+            cluster.nodes.start("far");
+            cluster.awaitCaughtUp();
+            assertThat(cluster.read("far", 1, "GET n")).isEqualTo(bulk("2"));
+            assertThat(cluster.read("far", 2, "GET k99")).isEqualTo(bulk(VALUE));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderThatCannotApplyAnEntryHandsOverAndRecovers() throws Exception {
+        try (SleepingCluster cluster = SleepingCluster.of(directory, "a", "b", "c")) {
+            cluster.fill(1, 0, 100);
+            String damaged = cluster.nodes.leaderName();
+            for (String node : cluster.nodes.nodes()) {
+                if (!node.equals(damaged)) {
+                    // In place of the folder, so that the node cannot write a copy.
+                    Files.createFile(cluster.nodes.groupDirectoryOf(node).resolve("sleeping"));
+                }
+            }
+            cluster.sleep(damaged, 1);
+            SleepingCluster.damage(cluster.fileOf(damaged, 1));
+            CommandBatch batch = cluster.batch(1, List.of("INCR n"));
+            CompletableFuture<CommandBatch.Outcome> outcome = new CompletableFuture<>();
+
+            // Past the gate, as if the database had fallen asleep after the batch was admitted.
+            cluster.nodes
+                    .replica(damaged)
+                    .parts()
+                    .batcher
+                    .submit(
+                            batch,
+                            new CommandBatch.Completion() {
+                                @Override
+                                public void applied(
+                                        Reply[] replies, long incarnation, long index, boolean isDuplicate) {
+                                    outcome.completeExceptionally(
+                                            new AssertionError("it was applied without the keys"));
+                                }
+
+                                @Override
+                                public void failed(CommandBatch.Outcome given, String reason) {
+                                    outcome.complete(given);
+                                }
+                            },
+                            null);
+
+            assertThat(TestClient.get(outcome)).isEqualTo(CommandBatch.Outcome.UNKNOWN);
+            assertThat(cluster.nodes.leaderName()).isNotEqualTo(damaged);
+            assertThat(TestClient.untilApplied(cluster.nodes::leader, batch).replies())
+                    .containsExactly(Reply.ONE);
+            cluster.awaitCaughtUp();
+            cluster.nodes.awaitEqualDigests();
+            assertThat(cluster.read(damaged, 1, "GET k99")).isEqualTo(bulk(VALUE));
         }
     }
 

@@ -5,6 +5,7 @@ import io.meridian.control.catalog.CatalogException;
 import io.meridian.control.catalog.CatalogException.Kind;
 import io.meridian.control.catalog.GroupCalls;
 import io.meridian.control.usage.DatabaseUsage.State;
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.UsageByDay;
@@ -27,8 +28,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Reads the replicated usage of any number of databases from their groups' leaders, without waking any. Thread-safe;
- * its methods block, and throw {@link CatalogException} if a group does not answer.
+ * Reads the replicated usage of any number of databases from their groups' leaders. Only a database that is read
+ * alone wakes, and only if it has expired keys. Thread-safe; its methods block, and throw
+ * {@link CatalogException} if a group does not answer.
  */
 public final class UsageReader {
     /** How many databases one query covers. It then holds the group's shared lock for a few milliseconds. */
@@ -65,11 +67,21 @@ public final class UsageReader {
 
     /** Reads one database's usage from one day to another, both included. */
     public DatabaseUsage read(Database database, long firstDay, long lastDay) {
+        removeExpiredKeys(database);
         DatabaseUsage usage = readAsIs(database, firstDay, lastDay);
         if (usage.state() != State.COMPLETE) {
             throw incomplete(database, usage.state());
         }
         return usage;
+    }
+
+    /** DBSIZE wakes a sleeping database that has expired keys, and returns once they are removed. */
+    private void removeExpiredKeys(Database database) {
+        for (String group : groups.layoutOf(database).groups()) {
+            if (groups.topology().findGroup(GroupId.parse(group)).isPresent()) {
+                var _ = groups.read(group, database.id(), Args.of("DBSIZE"));
+            }
+        }
     }
 
     static CatalogException incomplete(Database database, State state) {

@@ -26,6 +26,12 @@ public final class KeyNeeds {
                 || spec.keys().stream().anyMatch(keys -> !keys.flags().contains(KeyFlag.NOT_KEY));
     }
 
+    /** Whether a command reports the number of keys, which needs them in memory only if some have expired. */
+    public static boolean countsKeys(Spec spec) {
+        return spec.keys().isEmpty()
+                && (spec.name().equalsIgnoreCase("DBSIZE") || spec.name().equalsIgnoreCase("INFO"));
+    }
+
     public static boolean needsKeys(ItemReader.Content item, CommandTable commands) {
         return switch (item) {
             case ItemReader.Line line ->

@@ -34,6 +34,21 @@ public interface Sleepers {
      */
     void whenAwake(int database, Consumer<Reply.@Nullable Failure> then);
 
+    /** Whether a database's counts may include keys that expired while it was asleep. */
+    default boolean mayCountExpired(int database) {
+        return false;
+    }
+
+    /**
+     * Wakes a database if {@link #mayCountExpired}, and waits until the keys that have expired by now are removed here.
+     *
+     * @param then also runs if the database cannot wake, or the leader does not remove them within seconds. It runs on
+     *     any thread, possibly before this returns, and must not block
+     */
+    default void whenExpiredAreRemoved(int database, Runnable then) {
+        then.run();
+    }
+
     /** As the leader, has all replicas start to wake a database, because a write to it is on its way. */
     void announceWrite(int database);
 }

@@ -293,14 +293,22 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 fail(id, Outcome.NOT_APPLIED, BUSY, "");
                 return;
             }
+            Args line = Wire.args(request.getArgs());
             ForwardedReadCall reading = new ForwardedReadCall(
-                    id,
-                    new LocalRead(
-                            longReads,
-                            replica,
-                            request.getDatabase(),
-                            request.getNumber(),
-                            query(Wire.args(request.getArgs()))));
+                    id, new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query(line)));
+            if (line.count() == 1
+                    && line.isWord(0, "DBSIZE")
+                    && replica.sleepers().mayCountExpired(request.getDatabase())) {
+                replica.sleepers()
+                        .whenExpiredAreRemoved(
+                                request.getDatabase(),
+                                () -> readers.execute(() -> startWhenApplied(reading, request, replica)));
+            } else {
+                startWhenApplied(reading, request, replica);
+            }
+        }
+
+        private void startWhenApplied(ForwardedReadCall reading, ReadRequest request, Replica replica) {
             if (request.getAwaitedIndex() > replica.appliedIndex() && request.getTimeoutMillis() > 0) {
                 // Continue off the applier's thread. The sender limits its number of reads in flight.
                 var _ = replica.whenApplied(

@@ -4,6 +4,7 @@ package io.meridian.router.route;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.KeyNeeds;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.GroupId;
@@ -62,7 +63,12 @@ public final class InternalReader {
         } else if (own == null || !route.servesLocally()) {
             answer.failed("this node's replica is not serving");
         } else {
-            own.readLinearizable(database, 0, queryOf(line), Thread::startVirtualThread, answer);
+            Runnable read = () -> own.readLinearizable(database, 0, queryOf(line), Thread::startVirtualThread, answer);
+            if (KeyNeeds.countsKeys(context.commands().require(line).spec())) {
+                own.sleepers().whenExpiredAreRemoved(database, read);
+            } else {
+                read.run();
+            }
         }
         return answer.await(timeoutMillis);
     }

@@ -10,11 +10,16 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.WakeRequest;
 import io.meridian.router.peer.NodeCalls;
+import io.meridian.router.route.GroupRoute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a session's write back while its database wakes. In a batch it would delay the writes of the loop's other
- * clients. The leader is told at once, so that all replicas wake the database together. Confined to the event loop.
+ * clients. The leader is told at once, so that all replicas wake the database together. A command that
+ * counts keys is held until those that expired during sleep are removed. Confined to the event loop.
  */
 public final class WakeWait {
     private final SessionParts parts;
@@ -44,6 +49,9 @@ public final class WakeWait {
             return false;
         }
         boolean isWrite = command instanceof Command.Write;
+        if (!isWrite && countsKeys(command) && waitsForExpiry()) {
+            return true;
+        }
         if (!isWrite && !(Transactions.isExec(command) && transactions.hasWrites())) {
             return false;
         }
@@ -61,6 +69,42 @@ public final class WakeWait {
         return isWaiting;
     }
 
+    private boolean countsKeys(Command command) {
+        return Transactions.isExec(command)
+                ? transactions.hasAny((queued, _) -> KeyNeeds.countsKeys(queued.spec()))
+                : KeyNeeds.countsKeys(command.spec());
+    }
+
+    /** Starts to wait if a local replica may count keys that expired while the database was asleep. */
+    private boolean waitsForExpiry() {
+        int database = parts.client().clientState().databaseId();
+        List<CompletableFuture<Boolean>> removals = new ArrayList<>(0);
+        for (GroupRoute route : parts.routing().newest().routes()) {
+            Replica own = route.localReplica();
+            if (own != null && own.sleepers().mayCountExpired(database)) {
+                CompletableFuture<Boolean> removed = new CompletableFuture<>();
+                own.sleepers().whenExpiredAreRemoved(database, () -> removed.complete(true));
+                removals.add(removed);
+            }
+        }
+        isWaiting = !removals.stream().allMatch(CompletableFuture::isDone);
+        if (isWaiting) {
+            var _ = CompletableFuture.allOf(removals.toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> resume(null));
+        }
+        return isWaiting;
+    }
+
+    /** Has the command offered again, or refused with an error. Any thread. */
+    private void resume(Reply.@Nullable Failure refusal) {
+        parts.client().loop().run(() -> {
+            isWaiting = false;
+            hasWaited = true;
+            failure = refusal;
+            parts.client().backpressure().releaseIfAllAnswered();
+        });
+    }
+
     private void wake(Replica own, int database) {
         if (own.isLeader()) {
             own.sleepers().announceWrite(database);
@@ -75,17 +119,9 @@ public final class WakeWait {
                         leader, NodeRequest.newBuilder().setWake(request).build());
             });
         }
-        own.sleepers()
-                .whenAwake(
-                        database,
-                        failed -> parts.client().loop().run(() -> {
-                            isWaiting = false;
-                            hasWaited = true;
-                            // Another leader may have the memory that this node lacks.
-                            failure = failed != null && failed.kind() == FailureKind.OOM && !own.isLeader()
-                                    ? null
-                                    : failed;
-                            parts.client().backpressure().releaseIfAllAnswered();
-                        }));
+        own.sleepers().whenAwake(database, failed -> {
+            // Another leader may have the memory that this node lacks.
+            resume(failed != null && failed.kind() == FailureKind.OOM && !own.isLeader() ? null : failed);
+        });
     }
 }

@@ -185,6 +185,29 @@ public final class LeaderTransfer {
         }
     }
 
+    /**
+     * Starts a transfer without waiting for the entries in flight, because the applier cannot apply them.
+     * Applier thread only.
+     *
+     * @param onStarted must stop the batcher: the applier learns of the step-down only after those entries
+     */
+    public void resign(Runnable onStarted) {
+        if (node.get().getNodeState() != State.STATE_LEADER || !transferLock.tryLock()) {
+            return;
+        }
+        batcher.pause(true);
+        try {
+            if (node.get()
+                    .transferLeadershipTo(bestNow.map(replicas).orElse(PeerId.ANY_PEER))
+                    .isOk()) {
+                onStarted.run();
+            }
+        } finally {
+            batcher.pause(false);
+            transferLock.unlock();
+        }
+    }
+
     private boolean transfer(Optional<String> name, long deadline) {
         while (batcher.isLeading() && !batcher.isInFlightEmpty() && nodeClock.nanos() - deadline < 0) {
             LockSupport.parkNanos(200_000);

@@ -39,6 +39,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * The Raft state machine: applies a group's log entries in order to its {@link AppliedState}, on JRaft's applier
  * thread.
  *
- * <p>Any exception while applying an entry stops the replica permanently; an entry is never skipped.
+ * <p>Any exception while applying an entry stops the replica permanently, unless {@link SnapshotRecovery} provides a
+ * state that includes the entry.
  */
 public final class Applier extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
@@ -87,6 +89,7 @@ public final class Applier extends StateMachineAdapter {
     private volatile long resumedIndex;
     private volatile long replayedIndex;
     private volatile MemoryPauses.@Nullable Account memory;
+    private volatile @Nullable SnapshotRecovery recovery;
     // Entries up to this index are being reapplied after a pause; listeners were notified the first time.
     private volatile long reloadedIndex;
 
@@ -146,6 +149,12 @@ public final class Applier extends StateMachineAdapter {
         memory = account;
     }
 
+    /** Lets the replica outlast the loss of a sleeping database's file. Call it before Raft starts. */
+    public void recoverWith(SnapshotRecovery source) {
+        recovery = source;
+        sleep.fallBackOn(() -> source.fetch().isPresent());
+    }
+
     /** Drops the state of a paused replica whose Raft node has stopped. The next start reloads it from disk. */
     void unload() {
         resume();
@@ -165,7 +174,7 @@ public final class Applier extends StateMachineAdapter {
         while (entries.hasNext()) {
             if (entries.getIndex() <= resumedIndex) {
                 replayedIndex = entries.getIndex();
-                entries.next();
+                skip(entries, entries.done() instanceof Proposal ours && ours.claim() ? ours : null);
                 continue;
             }
             if (isReplaying()) {
@@ -183,10 +192,12 @@ public final class Applier extends StateMachineAdapter {
             try {
                 effects = apply(entries.getIndex(), entries.getData(), proposal);
             } catch (Throwable broken) { // Whatever was thrown, the entry must not count as applied.
-                String what = broken instanceof NewerVersionException || broken instanceof WakeException
-                        ? broken.getMessage()
-                        : broken.toString();
-                fail("entry " + entries.getIndex() + " could not be applied: " + what, broken);
+                if (!(broken instanceof WakeException && recover(entries.getIndex()))) {
+                    String what = broken instanceof NewerVersionException || broken instanceof WakeException
+                            ? broken.getMessage()
+                            : broken.toString();
+                    fail("entry " + entries.getIndex() + " could not be applied: " + what, broken);
+                }
                 skip(entries, proposal);
                 continue;
             }
@@ -209,14 +220,35 @@ public final class Applier extends StateMachineAdapter {
         }
     }
 
+    /** Replaces the state, in which an entry is partly applied, with a peer's. Returns false if there is none. */
+    private boolean recover(long index) {
+        SnapshotRecovery source = recovery;
+        SnapshotRecovery.Received received =
+                source == null ? null : source.fetch().orElse(null);
+        if (source == null || received == null) {
+            return false;
+        }
+        try {
+            state.release();
+            replayedIndex = index;
+            resumedIndex = received.index();
+            if (install(received.directory(), received.index())) {
+                waiters.effectsDelivered(state.appliedIndex());
+            }
+            return true;
+        } finally {
+            source.finish(received);
+        }
+    }
+
     /**
-     * Skips an entry on a stopped or paused replica, until Raft is shut down.
+     * Skips an entry that the state already has, or any entry on a stopped or paused replica until Raft is shut down.
      *
      * <p>The failure is not reported to JRaft: that call can block on a queue that only this thread drains.
      */
     private void skip(Iterator entries, @Nullable Proposal proposal) {
         if (proposal != null) {
-            proposal.fail(String.valueOf(state.failure()));
+            proposal.fail(Objects.requireNonNullElse(state.failure(), "the replica has loaded a snapshot"));
         }
         entries.next();
     }
@@ -360,23 +392,28 @@ public final class Applier extends StateMachineAdapter {
                     group);
             state.release();
         }
+        return install(Path.of(reader.getPath()), meta.getLastIncludedIndex());
+    }
+
+    /** Makes a snapshot the state; returns false, with the replica stopped, if it is unusable. */
+    private boolean install(Path snapshot, long index) {
         try (var _ = sleep.folder().hold()) {
             // Databases that go to sleep during the loading count again.
             sleep.unsavedBytes().set(0);
-            state.replace(load(Path.of(reader.getPath())), meta.getLastIncludedIndex());
+            state.replace(load(snapshot), index);
         } catch (MemoryPauses.PausedException _) {
             return true; // Raft is about to be stopped, and loads the snapshot when it restarts.
         } catch (IOException | CorruptBytesException unusable) {
-            fail("the snapshot in " + reader.getPath() + " is unusable: " + unusable.getMessage(), unusable);
+            fail("the snapshot in " + snapshot + " is unusable: " + unusable.getMessage(), unusable);
             return false;
         } catch (RuntimeException | Error failed) { // Otherwise the replica would report LOADING forever.
-            fail("the snapshot in " + reader.getPath() + " could not be loaded: " + failed, failed);
+            fail("the snapshot in " + snapshot + " could not be loaded: " + failed, failed);
             return false;
         }
         sleep.folder().sweepSoon();
         var _ = sinceSnapshot.reset(state.memory().pinnedBytes());
         effectListeners.missed();
-        waiters.reached(meta.getLastIncludedIndex());
+        waiters.reached(index);
         return true;
     }
 

@@ -34,12 +34,21 @@ public record OfflineSnapshot(Path folder) {
 
     /** Raft's metadata: index, term and members. Throws IOException on a checksum mismatch. */
     public SnapshotMeta meta() throws IOException {
+        return table().getMeta();
+    }
+
+    /** The CRC-32C that {@link #file} had when it was written, in hexadecimal. */
+    String checksum() throws IOException {
+        return table().getFileMeta(SnapshotFiles.FILE).getChecksum();
+    }
+
+    private LocalSnapshotMetaTable table() throws IOException {
         Optional<String> problem = ChecksummedSnapshots.problemWith(folder);
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         if (problem.isPresent() || !table.loadFromFile(metaFile())) {
             throw new IOException(problem.orElse(metaFile() + " cannot be read"));
         }
-        return table.getMeta();
+        return table;
     }
 
     /** Loads the state; throws CorruptBytesException if the file is damaged. */

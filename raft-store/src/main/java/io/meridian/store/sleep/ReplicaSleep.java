@@ -49,6 +49,9 @@ public final class ReplicaSleep implements Residency.Host {
     /** A database that has just woken stays this long, so that the commands that wait for it can run. */
     private static final long WOKEN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** For this long after a wake, keys that expired during the sleep may still be there. */
+    private static final long EXPIRING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** How much the replica grows between two checks of the node's memory. */
     private static final long CHECK_BYTES = 64 << 10;
 
@@ -62,9 +65,11 @@ public final class ReplicaSleep implements Residency.Host {
     private final SleepRepair repair;
     private final Map<Integer, Wake> wakes = new ConcurrentHashMap<>();
     private final Map<Integer, Long> wokenNanos = new ConcurrentHashMap<>();
+    private final Map<Integer, Expiring> expiring = new ConcurrentHashMap<>();
     private final Set<Integer> queuedIdle = ConcurrentHashMap.newKeySet();
     private final AtomicLong unsavedBytes = new AtomicLong();
     private volatile boolean isClosed;
+    private volatile BooleanSupplier fetchesSnapshot = () -> false;
     // Guarded by the monitor.
     private int reviewPosition;
     // Applier thread only.
@@ -72,6 +77,9 @@ public final class ReplicaSleep implements Residency.Host {
 
     /** A wake that one thread performs and others wait for. Its result is the error for clients, or null. */
     private record Wake(AtomicBoolean isClaimed, CompletableFuture<Reply.@Nullable Failure> result) {}
+
+    /** A database that has woken lately, and has keys with an expiry. */
+    private record Expiring(long firstExpiry, long wokenNanos) {}
 
     public ReplicaSleep(
             String group, ReplicaFolder replicaFolder, AppliedState state, SleepScheduler node, PeerCopies peers) {
@@ -100,7 +108,17 @@ public final class ReplicaSleep implements Residency.Host {
         node.remove(this);
     }
 
-    boolean isStopped() {
+    /**
+     * Sets what the applier tries while an entry needs a file that no peer has.
+     *
+     * @param fetcher returns true once it has a state that makes the entry unnecessary
+     */
+    public void fallBackOn(BooleanSupplier fetcher) {
+        fetchesSnapshot = fetcher;
+    }
+
+    /** Whether the replica is closed, paused or has failed. */
+    public boolean isStopped() {
         return isClosed || state.failure() != null || state.isPaused();
     }
 
@@ -119,6 +137,16 @@ public final class ReplicaSleep implements Residency.Host {
     /** A database's stub; null unless it is asleep. Never blocks. */
     public @Nullable SleepingKeys stubOf(int database) {
         return state.residency().stubOf(database);
+    }
+
+    /** The earliest expiry in the file of a database that is asleep or has just woken; otherwise Long.MAX_VALUE. */
+    long firstExpiryInSleep(int database) {
+        SleepingKeys stub = stubOf(database);
+        if (stub != null) {
+            return stub.firstExpiry();
+        }
+        Expiring woken = expiring.get(database);
+        return woken == null ? Long.MAX_VALUE : woken.firstExpiry;
     }
 
     /** Whether a database has keys in memory. */
@@ -157,6 +185,7 @@ public final class ReplicaSleep implements Residency.Host {
     /** Advances the clock, and examines the next few databases for idleness. Call it on every tick. */
     public void tick() {
         wokenNanos.values().removeIf(nanos -> clock.nanos() - nanos > WOKEN_NANOS);
+        expiring.values().removeIf(woken -> clock.nanos() - woken.wokenNanos > EXPIRING_NANOS);
         state.inspectSoon(this::review);
     }
 
@@ -346,7 +375,9 @@ public final class ReplicaSleep implements Residency.Host {
             boolean isOwn = !wake.isClaimed.get();
             perform(database, wake, true);
             Reply.Failure failure = wake.result.join();
-            if (failure != null && isOwn && !repair.awaitRetry(database, startedNanos)) {
+            if (failure != null
+                    && isOwn
+                    && (fetchesSnapshot.getAsBoolean() || !repair.awaitRetry(database, startedNanos))) {
                 throw new WakeException(failure);
             }
         }
@@ -398,6 +429,9 @@ public final class ReplicaSleep implements Residency.Host {
     private boolean finishWake(GroupState held, Residency.Loaded loaded) {
         held.useClock().millis(node.millis());
         wokenNanos.put(loaded.stub().database(), clock.nanos());
+        if (loaded.stub().firstExpiry() != Long.MAX_VALUE) {
+            expiring.put(loaded.stub().database(), new Expiring(loaded.stub().firstExpiry(), clock.nanos()));
+        }
         return held.residency().finishWake(loaded);
     }
 

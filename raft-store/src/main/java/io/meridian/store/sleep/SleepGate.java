@@ -30,6 +30,7 @@ public final class SleepGate implements Sleepers {
     private final StoreContext context;
     private final CommandTable commands;
     private final ReplicaSleep sleep;
+    private final ExpiryWaits expiry;
     private final Batcher batcher;
     private final LongFunction<@Nullable String> refusal;
 
@@ -41,10 +42,15 @@ public final class SleepGate implements Sleepers {
 
     /** @param refusal why a batch of an epoch is rejected now; null if it is not */
     public SleepGate(
-            StoreContext context, ReplicaSleep sleep, Batcher batcher, LongFunction<@Nullable String> refusal) {
+            StoreContext context,
+            ReplicaSleep sleep,
+            ExpiryWaits expiry,
+            Batcher batcher,
+            LongFunction<@Nullable String> refusal) {
         this.context = context;
         this.commands = context.commands();
         this.sleep = sleep;
+        this.expiry = expiry;
         this.batcher = batcher;
         this.refusal = refusal;
     }
@@ -57,6 +63,27 @@ public final class SleepGate implements Sleepers {
     @Override
     public void whenAwake(int database, Consumer<Reply.@Nullable Failure> then) {
         var _ = sleep.wake(database).thenAccept(failure -> Callbacks.run(() -> then.accept(failure)));
+    }
+
+    @Override
+    public boolean mayCountExpired(int database) {
+        return expiry.isNeeded(database);
+    }
+
+    @Override
+    public void whenExpiredAreRemoved(int database, Runnable then) {
+        if (!mayCountExpired(database)) {
+            then.run();
+            return;
+        }
+        announceWrite(database);
+        whenAwake(database, failure -> {
+            if (failure == null) {
+                expiry.await(database, then);
+            } else {
+                then.run();
+            }
+        });
     }
 
     @Override
@@ -94,27 +121,29 @@ public final class SleepGate implements Sleepers {
         int attempt = batch.attempt();
         long epoch = batch.epoch();
         parkedBytes.addAndGet(waiting.bytes);
-        CompletableFuture<Reply.@Nullable Failure> awake = AWAKE;
+        Map<Integer, Reply.Failure> failures = new ConcurrentHashMap<>();
+        CompletableFuture<?> ready = before;
         for (int database : needed) {
             announceWrite(database);
-            awake = awake.thenCombine(sleep.wake(database), (first, second) -> first != null ? first : second);
+            ready = ready.thenAcceptBoth(sleep.wake(database), (_, failure) -> {
+                if (failure != null) {
+                    failures.put(database, failure);
+                }
+            });
         }
-        CompletableFuture<?> passed = awake.thenAcceptBoth(before, (failure, _) -> {
+        CompletableFuture<?> passed = ready.thenRun(() -> {
             parkedBytes.addAndGet(-waiting.bytes);
             Callbacks.run(() -> batcher.submit(
-                    failure == null ? waiting : rejection(waiting, attempt, failure), refusal.apply(epoch)));
+                    failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusal.apply(epoch)));
         });
         parked.put(batch.origin(), passed);
         var _ = passed.whenComplete((_, _) -> parked.remove(batch.origin(), passed));
     }
 
-    /** The batch's place must still be taken, so that no later one overtakes it. */
-    private PendingBatch rejection(PendingBatch waiting, int attempt, Reply.Failure failure) {
-        CommandBatch placeholder = CommandBatch.rejection(
-                waiting.batch.origin(),
-                waiting.batch.sequence(),
-                failure.line().substring(failure.kind().prefix().length()));
-        placeholder.attempt(attempt);
-        return new PendingBatch(placeholder, waiting.completion, context.clock().nanos());
+    /** The batch without the commands whose databases could not wake. Those of other databases still run. */
+    private PendingBatch refusing(PendingBatch waiting, int attempt, Map<Integer, Reply.Failure> failures) {
+        CommandBatch rest = waiting.batch.refusing(failures, commands);
+        rest.attempt(attempt);
+        return new PendingBatch(rest, waiting.completion, context.clock().nanos());
     }
 }

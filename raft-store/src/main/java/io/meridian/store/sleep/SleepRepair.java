@@ -220,6 +220,22 @@ public final class SleepRepair {
         }
     }
 
+    /**
+     * Fetches a file that a peer's snapshot refers to, unless it is here and intact. The caller must hold the files.
+     *
+     * @throws IOException if no peer sends it, unless the current state lacks the same file
+     */
+    public void obtain(SleepingKeys stub) throws IOException {
+        if (sleep.folder().problemWith(stub).isEmpty()) {
+            return;
+        }
+        // In case the snapshot is not used.
+        sleep.folder().release(stub, false);
+        if (fetch(stub).isEmpty() && !stub.equals(sleep.stubOf(stub.database()))) {
+            throw new IOException("no node sends " + stub.fileName());
+        }
+    }
+
     private Path inNewestSnapshot(SleepingKeys stub) {
         return replicaFolder.newestSnapshotFolder().resolve(stub.fileName());
     }

@@ -582,6 +582,7 @@ public final class AppliedState {
             state = none;
             memory.publish(none); // otherwise it would stay counted if the load fails
             isLoading = true;
+            isPartlyApplied = false;
         } finally {
             lock.unlockExclusive(stamp);
         }

@@ -3,11 +3,15 @@ package io.meridian.server.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.control.usage.UsageReader;
+import io.meridian.metadata.Database;
+import io.meridian.server.CommandLines;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Program;
 import io.meridian.server.testing.Rest;
 import io.meridian.server.testing.RunningCluster;
 import io.meridian.server.testing.Tenants;
@@ -22,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,6 +132,96 @@ class SleepIT {
     }
 
     @Test
+    void trackedKeysAreInvalidatedAfterSleep() {
+        Tenant tenant = filled(tenants.create(first, "tracked"));
+        try (Client tracker = tenants.client(nodes.get(1), tenant);
+                Client writer = tenants.client(first, tenant)) {
+            tracker.run("CLIENT TRACKING ON");
+            sleepEverywhere(tenant);
+            assertThat(tracker.run("GET k1")).isEqualTo(VALUE);
+            sleepEverywhere(tenant);
+            writer.run("SET k1 changed");
+            assertThat(Client.text(tracker.connection().receive())).isEqualTo("[invalidate, [k1]]");
+
+            writer.run("PEXPIRE k2 2000");
+            tracker.run("MERIDIAN CONSISTENCY linearizable");
+            if (tracker.run("GET k2").equals(VALUE)) {
+                sleepNow(tenant);
+                assertThat(Client.text(tracker.connection().receive())).isEqualTo("[invalidate, [k2]]");
+            }
+        }
+    }
+
+    @Test
+    void countsLeaveOutKeysThatExpiredDuringSleep() {
+        List<Tenant> all = IntStream.range(0, nodes.size() + 1)
+                .mapToObj(i -> filled(tenants.create(first, "expired" + i)))
+                .toList();
+        for (Tenant tenant : all) {
+            try (Client client = tenants.client(first, tenant)) {
+                client.run("PEXPIRE k0 2000");
+            }
+            long applied = store(first).replicas().stream()
+                    .mapToLong(Replica::appliedIndex)
+                    .sum();
+            Await.until(
+                    "all replicas have the expiry",
+                    () -> nodes.stream()
+                            .allMatch(node -> store(node).replicas().stream()
+                                            .mapToLong(Replica::appliedIndex)
+                                            .sum()
+                                    >= applied));
+            sleepEverywhere(tenant);
+        }
+        try (Client clock = cluster.client(first)) {
+            clock.run("SET later v PX 2500");
+            Await.until("the keys have expired", () -> clock.number("EXISTS later") == 0);
+        }
+
+        for (int i = 0; i < nodes.size(); i++) {
+            try (Client client = tenants.client(nodes.get(i), all.get(i))) {
+                assertThat(i == 0 ? client.run("INFO keyspace") : "keys=" + client.run("DBSIZE"))
+                        .contains("keys=" + (KEYS - 1));
+            }
+        }
+        UsageReader usage = cluster.node(first).usage().reader();
+        assertThat(usage.read(Database.of(all.getLast().record()), usage.today(), usage.today())
+                        .keys())
+                .isEqualTo(KEYS - 1);
+    }
+
+    @Test
+    void commandLineAndDoctorReportAFileThatIsDamagedEverywhere() throws IOException {
+        Tenant tenant = filled(tenants.create(first, "lost"));
+        assertThat(admin("sleep", tenant.name())).contains("asleep on this node");
+        assertThat(store(first).isAsleep(tenant.id())).isTrue();
+        sleepEverywhere(tenant);
+        for (String node : nodes) {
+            Files.writeString(fileOf(node, tenant), "damaged");
+        }
+
+        try (Client client = tenants.client(first, tenant)) {
+            assertThat(client.run("SET k0 v")).contains("MISCONF");
+        }
+        assertThat(admin("sleeping")).contains(tenant.name(), "it is damaged");
+        assertThat(operator.post(first, "doctor").body()).contains("sleep-file-damaged");
+
+        tenants.on(first).delete(tenant.uuid());
+        Await.until(
+                "the damage is forgotten",
+                () -> nodes.stream().allMatch(node -> store(node).sleep().damagedCount() == 0));
+    }
+
+    private String admin(String... words) {
+        Program.Result result = CommandLines.run(
+                Stream.of(List.of("admin"), List.of(words), List.of("--admin", cluster.adminUrl(first)))
+                        .flatMap(List::stream)
+                        .toList());
+        assertThat(result.status()).as("%s", result).isZero();
+        return result.toString();
+    }
+
+    @Test
     void idleDatabaseSleepsByItselfAndIsAsleepAfterARestart() throws Exception {
         var draft = Tenants.draft("idle", cluster.plan().regions().getFirst());
         draft.getLimitsBuilder().setSleepAfterMillis(1_000);
@@ -212,10 +307,14 @@ class SleepIT {
     /** Repeats until it holds on all nodes, because a follower may still be applying the last write. */
     private void sleepEverywhere(Tenant tenant) {
         Await.until(tenant.name() + " sleeps on request", () -> {
-            nodes.forEach(node ->
-                    store(node).replicas().forEach(replica -> replica.sleep().sleep(tenant.id())));
+            sleepNow(tenant);
             return isAsleepEverywhere(tenant);
         });
+    }
+
+    private void sleepNow(Tenant tenant) {
+        nodes.forEach(node ->
+                store(node).replicas().forEach(replica -> replica.sleep().sleep(tenant.id())));
     }
 
     private void awaitAsleep(Tenant tenant) {

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.raft;
+
+import com.google.protobuf.ByteString;
+import io.meridian.proto.SnapshotChunk;
+import io.meridian.proto.SnapshotRequest;
+import io.meridian.store.common.Callbacks;
+import io.meridian.store.common.StoreContext;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.sleep.PeerCopies;
+import io.meridian.store.sleep.SleepFolder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends this replica's snapshot to peers that cannot apply an entry; see {@link SnapshotRecovery}. Thread-safe. */
+public final class SnapshotOffers {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotOffers.class);
+
+    /** How long a snapshot stays open after a request. The peer fetches the files of sleeping databases meanwhile. */
+    private static final long OPEN_SECONDS = 60;
+
+    private final StoreContext context;
+    private final ReplicaFolder folder;
+    private final SleepFolder sleepers;
+    private final SnapshotSchedule snapshots;
+    private final LongSupplier appliedIndex;
+    // By the peer's node.
+    private final Map<String, Offer> offers = new ConcurrentHashMap<>();
+
+    /** An open snapshot, which stays readable after a newer one has replaced it. */
+    private static final class Offer {
+        final SnapshotChunk header;
+        final FileChannel file;
+        final SleepFolder.Hold sleepers;
+        volatile boolean wasRead;
+
+        Offer(SnapshotChunk header, FileChannel file, SleepFolder.Hold sleepers) {
+            this.header = header;
+            this.file = file;
+            this.sleepers = sleepers;
+        }
+    }
+
+    /** @param appliedIndex 0 while the replica can save no snapshot */
+    public SnapshotOffers(
+            StoreContext context,
+            ReplicaFolder folder,
+            SleepFolder sleepers,
+            SnapshotSchedule snapshots,
+            LongSupplier appliedIndex) {
+        this.context = context;
+        this.folder = folder;
+        this.sleepers = sleepers;
+        this.snapshots = snapshots;
+        this.appliedIndex = appliedIndex;
+    }
+
+    /** Answers a peer's request, on another thread. A peer sends one at a time. */
+    public void serve(SnapshotRequest request, Consumer<SnapshotChunk> answer) {
+        var _ = Thread.ofPlatform().daemon().name("meridian-snapshot-send").start(() -> {
+            SnapshotChunk chunk = SnapshotChunk.getDefaultInstance();
+            try {
+                chunk = read(request);
+            } catch (IOException | RuntimeException failed) {
+                LOG.warn("group {}: a snapshot cannot be sent: {}", request.getGroup(), failed.toString());
+            }
+            SnapshotChunk result = chunk;
+            Callbacks.run(() -> answer.accept(result));
+        });
+    }
+
+    private SnapshotChunk read(SnapshotRequest request) throws IOException {
+        String node = request.getHello().getFromNode();
+        if (request.getOffset() == 0) {
+            if (!hasSnapshotOf(request.getMinIndex())) {
+                return SnapshotChunk.getDefaultInstance();
+            }
+            open(node);
+        }
+        Offer offer = offers.get(node);
+        if (offer == null) {
+            return SnapshotChunk.getDefaultInstance();
+        }
+        offer.wasRead = true;
+        long left = offer.header.getLength() - request.getOffset();
+        ByteBuffer data = ByteBuffer.allocate(Math.clamp(left, 0, PeerCopies.CHUNK_BYTES));
+        while (data.hasRemaining()) {
+            if (offer.file.read(data, request.getOffset() + data.position()) < 0) {
+                throw new IOException("its file has become shorter");
+            }
+        }
+        return offer.header.toBuilder()
+                .setData(ByteString.copyFrom(data.flip()))
+                .build();
+    }
+
+    /** Saves a snapshot that covers an entry, unless there is one, and returns whether there is one now. */
+    private boolean hasSnapshotOf(long index) {
+        if (folder.newestSnapshot() < index && appliedIndex.getAsLong() >= index) {
+            CompletableFuture<Boolean> saved = new CompletableFuture<>();
+            snapshots.saveUpTo(index, saved::complete);
+            var _ = saved.completeOnTimeout(false, SnapshotRecovery.ANSWER_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
+        return folder.newestSnapshot() >= Math.max(1, index);
+    }
+
+    private void open(String node) throws IOException {
+        long index = folder.newestSnapshot();
+        OfflineSnapshot snapshot = OfflineSnapshot.at(folder.snapshot(), index);
+        SnapshotChunk header = SnapshotChunk.newBuilder()
+                .setIndex(index)
+                .setTerm(snapshot.meta().getLastIncludedTerm())
+                .setChecksum(snapshot.checksum())
+                .setLength(Files.size(snapshot.file()))
+                .build();
+        Offer offer = new Offer(header, FileChannel.open(snapshot.file()), sleepers.hold());
+        Offer earlier = offers.put(node, offer);
+        if (earlier != null) {
+            close(earlier);
+        }
+        closeWhenIdle(node, offer);
+    }
+
+    private void closeWhenIdle(String node, Offer offer) {
+        Runnable check = () -> {
+            if (offer.wasRead) {
+                offer.wasRead = false;
+                closeWhenIdle(node, offer);
+            } else if (offers.remove(node, offer)) {
+                // Closing the last link to a large file blocks on the disk.
+                context.background().execute(() -> close(offer));
+            }
+        };
+        var _ = context.timers().schedule(check, OPEN_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static void close(Offer offer) {
+        offer.sleepers.close();
+        try {
+            offer.file.close();
+        } catch (IOException failed) {
+            LOG.warn("a snapshot that was sent cannot be closed: {}", failed.toString());
+        }
+    }
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.raft;
+
+import io.grpc.ManagedChannel;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.proto.SnapshotChunk;
+import io.meridian.proto.SnapshotRequest;
+import io.meridian.proto.StorePeerGrpc;
+import io.meridian.store.common.StoreContext;
+import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.log.Folders;
+import io.meridian.store.sleep.PeerCopies;
+import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFolder;
+import io.meridian.store.snapshot.SnapshotFiles;
+import io.meridian.store.state.AppliedState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches a peer's snapshot when a committed entry needs a sleeping database whose file is lost here, and outdated on
+ * all peers. The applier continues from that state, and skips the entries that it covers.
+ *
+ * <p>Raft takes no part: the replica's log, vote and snapshot stay as they are until it saves its next snapshot, and
+ * after a crash before that it recovers again. Applier thread only.
+ */
+public final class SnapshotRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRecovery.class);
+
+    /** A peer may have to save a snapshot before it sends the first chunk. */
+    static final long ANSWER_SECONDS = 120;
+
+    private static final long POLL_MILLIS = 100;
+
+    private final StoreContext context;
+    private final String group;
+    private final Path directory;
+    private final RaftMember raft;
+    private final AppliedState state;
+    private final ReplicaSleep sleep;
+    private final SnapshotSchedule snapshots;
+    private final Runnable resign;
+    private @Nullable Received received;
+
+    /** A complete snapshot. The files of its sleeping databases are in the replica's own folder, and held. */
+    record Received(Path directory, long index, SleepFolder.Hold files) {}
+
+    /** @param resign hands the leadership over if this replica has it */
+    public SnapshotRecovery(
+            StoreContext context,
+            ReplicaFolder folder,
+            RaftMember raft,
+            AppliedState state,
+            ReplicaSleep sleep,
+            SnapshotSchedule snapshots,
+            Runnable resign) {
+        this.context = context;
+        this.group = raft.configuration().desired().group();
+        this.directory = folder.directory().resolve("recovery");
+        this.raft = raft;
+        this.state = state;
+        this.sleep = sleep;
+        this.snapshots = snapshots;
+        this.resign = resign;
+        deleteFiles();
+    }
+
+    /** Asks each peer once for a snapshot that covers the current entry, unless one has been received. Blocks. */
+    Optional<Received> fetch() {
+        for (String peer : raft.configuration().desired().nodes()) {
+            if (received == null && !peer.equals(context.node()) && !sleep.isStopped()) {
+                resign.run();
+                fetchFrom(peer);
+            }
+        }
+        return Optional.ofNullable(received);
+    }
+
+    private void fetchFrom(String peer) {
+        ManagedChannel channel =
+                context.channels().open(peer, 2 * PeerCopies.CHUNK_BYTES).orElse(null);
+        if (channel == null) {
+            return;
+        }
+        SleepFolder.Hold files = sleep.folder().hold();
+        try {
+            Path file = Files.createDirectories(directory).resolve(SnapshotFiles.FILE);
+            long index = download(peer, channel, file);
+            if (SnapshotFiles.incarnation(file, context.commands()) != state.incarnation()) {
+                throw new IOException("it belongs to another incarnation of the group");
+            }
+            for (SleepingKeys stub : SnapshotFiles.sleepers(file, context.commands())) {
+                sleep.repair().obtain(stub);
+            }
+            LOG.warn(
+                    "group {}: entry {} needs a file that is lost, so this replica continues from the snapshot of node {} at index {}",
+                    group,
+                    state.visibleIndex(),
+                    peer,
+                    index);
+            received = new Received(directory, index, files);
+        } catch (IOException | CorruptBytesException failed) {
+            LOG.warn("group {}: no snapshot was received from node {}: {}", group, peer, failed.getMessage());
+        } finally {
+            channel.shutdownNow();
+            if (received == null) {
+                files.close();
+                deleteFiles();
+            }
+        }
+    }
+
+    /** Writes a peer's keyspace file, and returns its index. */
+    private long download(String peer, ManagedChannel channel, Path file) throws IOException {
+        SnapshotRequest.Builder request = SnapshotRequest.newBuilder()
+                .setHello(context.transport().self().helloTo(peer))
+                .setGroup(group)
+                .setMinIndex(state.visibleIndex());
+        SnapshotChunk first = ask(channel, request.build());
+        if (first.getIndex() < request.getMinIndex()) {
+            throw new IOException("it has none that covers entry " + request.getMinIndex());
+        }
+        // Either condition makes this log and the snapshot parts of one history (Raft's log matching property).
+        if (raft.termAt(first.getIndex()) != first.getTerm() && raft.lastEntry().getTerm() != first.getTerm()) {
+            throw new IOException("this replica's log has no entry of its term yet");
+        }
+        CRC32C checksum = new CRC32C();
+        try (OutputStream out = new CheckedOutputStream(Files.newOutputStream(file), checksum)) {
+            while (request.getOffset() < first.getLength()) {
+                SnapshotChunk chunk = request.getOffset() == 0 ? first : ask(channel, request.build());
+                if (chunk.getIndex() != first.getIndex() || chunk.getData().isEmpty()) {
+                    throw new IOException("it has stopped sending");
+                }
+                long left = first.getLength() - request.getOffset();
+                if (!context.disk().hasSpaceToReceive(left, raft.configuration().shouldVote())) {
+                    throw new IOException("too little space is left on the disk");
+                }
+                chunk.getData().writeTo(out);
+                request.setOffset(request.getOffset() + chunk.getData().size());
+            }
+        }
+        if (!HexFormat.of().toHexDigits((int) checksum.getValue()).equals(first.getChecksum())) {
+            throw new IOException("its checksum is wrong");
+        }
+        return first.getIndex();
+    }
+
+    private SnapshotChunk ask(ManagedChannel channel, SnapshotRequest request) throws IOException {
+        Future<SnapshotChunk> answer = StorePeerGrpc.newFutureStub(channel)
+                .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .readSnapshot(request);
+        while (true) {
+            try {
+                return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                if (sleep.isStopped()) {
+                    throw new IOException("the replica has stopped");
+                }
+            } catch (ExecutionException failed) {
+                throw new IOException(String.valueOf(failed.getCause()), failed);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the node is stopping");
+            }
+        }
+    }
+
+    /** Discards the received snapshot after its use, and has the replica replace its own, which has the damage. */
+    void finish(Received used) {
+        received = null;
+        used.files.close();
+        deleteFiles();
+        sleep.unsavedBytes().incrementAndGet();
+        snapshots.saveSleepersSoon();
+    }
+
+    private void deleteFiles() {
+        try {
+            Folders.deleteAll(directory);
+        } catch (IOException | UncheckedIOException failed) {
+            LOG.warn("{} cannot be deleted: {}", directory, failed.toString());
+        }
+    }
+}
