@@ -196,6 +196,12 @@
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>1.17.2</version>
       </dependency>
+      <!-- Prometheus' text format, for one database's metrics. Keep it at the version that Micrometer uses. -->
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>1.7.0</version>
+      </dependency>
       <!-- HdrHistogram: latencies in bench. -->
       <dependency>
         <groupId>org.hdrhistogram</groupId>
