@@ -31,11 +31,11 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
     private final RecordStore store;
     private final DatabaseRecords records;
     private final Catalog catalog;
-    private final LocalCopies local;
+    private final ReplicaRecords local;
     private final Map<Integer, Database> configured = new HashMap<>();
 
     // These are guarded by the monitor.
-    private History history;
+    private Timeline timeline;
     private final Set<Integer> deferred = new TreeSet<>();
 
     private volatile boolean hasDeferred;
@@ -46,8 +46,8 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
         this.store = store;
         this.records = records;
         this.catalog = catalog;
-        this.local = new LocalCopies(groups, records, this::copiesChanged);
-        this.history = store.history();
+        this.local = new ReplicaRecords(groups, records, this::copiesChanged);
+        this.timeline = store.timeline();
         catalog.configured().forEach(database -> configured.put(database.id(), database));
         records.onChange(this::recordsChanged);
         configured.keySet().stream().filter(records::isGone).forEach(this::publish);
@@ -79,14 +79,14 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
     }
 
     private synchronized void recordsChanged(Set<Integer> ids) {
-        boolean isNewHistory = !history.equals(store.history()) && !history.equals(History.NONE);
-        history = store.history();
-        if (isNewHistory) {
+        boolean isNewTimeline = !timeline.equals(store.timeline()) && !timeline.equals(Timeline.NONE);
+        timeline = store.timeline();
+        if (isNewTimeline) {
             local.rescan();
             deferredNanos = System.nanoTime();
         }
         for (int id : ids) {
-            if (isNewHistory && !isProgress(id)) {
+            if (isNewTimeline && !isProgress(id)) {
                 deferred.add(id);
                 hasDeferred = true;
             } else {
@@ -95,7 +95,7 @@ public final class CatalogFollower implements Catalog.Source, AutoCloseable {
             }
         }
         if (hasDeferred
-                && store.get(Reconciler.RECONCILED).map(StoredRecord::value).equals(Optional.of(history.encoded()))) {
+                && store.get(Reconciler.RECONCILED).map(StoredRecord::value).equals(Optional.of(timeline.encoded()))) {
             publishDeferred();
         }
     }

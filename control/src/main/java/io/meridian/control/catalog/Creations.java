@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Group;
@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Creates databases in three steps: a record that no client can use yet, the opening in its group, and the activation
- * of the record. Thread-safe; its methods block, and throw {@link CatalogException}.
+ * of the record. Thread-safe; its methods block, and throw {@link ControlException}.
  */
 final class Creations {
     private static final int REQUEST_ID_CHARS_MAX = 128;
@@ -30,9 +30,9 @@ final class Creations {
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
-    private final GroupCopies copies;
+    private final GroupRecords copies;
     private final Repairs repairs;
-    private final DatabaseIds ids;
+    private final IdAllocator ids;
     private final TokenIssuer tokens;
     private final Catalog catalog;
     private final int databasesMax;
@@ -50,9 +50,9 @@ final class Creations {
         this.groups = groups;
         this.store = store;
         this.records = records;
-        this.copies = new GroupCopies(groups);
+        this.copies = new GroupRecords(groups);
         this.repairs = repairs;
-        this.ids = new DatabaseIds(groups, store, copies);
+        this.ids = new IdAllocator(groups, store, copies);
         this.tokens = tokens;
         this.catalog = catalog;
         this.databasesMax = databasesMax;
@@ -137,7 +137,7 @@ final class Creations {
         return holder.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
     }
 
-    private CatalogException limitReached() {
+    private ControlException limitReached() {
         return Kind.CONFLICT.error("the cluster has reached its limit of " + databasesMax
                 + " managed databases: delete some, or raise management.max-databases");
     }
@@ -182,7 +182,7 @@ final class Creations {
     private int nextId() {
         try {
             return ids.next();
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             // Whether ids were reserved does not matter to the caller.
             throw failed.kind() == Kind.UNKNOWN
                     ? Kind.UNAVAILABLE.error("the metadata group does not answer, and nothing was created")
@@ -199,7 +199,7 @@ final class Creations {
                 .setState(State.ACTIVE)
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
                 .build();
-        GroupCopies.Survey opened;
+        GroupRecords.Responses opened;
         Optional<DatabaseRecord> completed;
         try {
             if (exceedsLimit(record.getId()) || !allocator.accepts(record)) {
@@ -207,7 +207,7 @@ final class Creations {
             }
             opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());
             completed = activateOrWithdraw(active, opened);
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             throw Kind.UNKNOWN.error("the creation was interrupted, and the cluster will either finish or undo it: "
                     + failed.getMessage());
         }
@@ -218,7 +218,7 @@ final class Creations {
         return completed;
     }
 
-    private Optional<DatabaseRecord> activateOrWithdraw(DatabaseRecord active, GroupCopies.Survey opened) {
+    private Optional<DatabaseRecord> activateOrWithdraw(DatabaseRecord active, GroupRecords.Responses opened) {
         int id = active.getId();
         DatabaseRecord copy = opened.copies().get(active.getFirstGroup());
         if (copy == null) {

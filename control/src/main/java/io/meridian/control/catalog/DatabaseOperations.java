@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
@@ -63,7 +63,7 @@ public final class DatabaseOperations {
                     : "database " + record.getName()
                             + " is managed: its entry in the configuration no longer applies, and may be removed";
             return Outcome.done(message).with(table(Stream.of(record)));
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             return failed.kind() == Kind.UNKNOWN
                     ? new Outcome(Outcome.State.INCOMPLETE, failed.getMessage() + ". It is safe to repeat the command")
                     : Outcome.refused(failed.getMessage());

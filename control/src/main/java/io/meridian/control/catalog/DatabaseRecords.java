@@ -3,7 +3,7 @@ package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -239,7 +239,7 @@ public final class DatabaseRecords {
         batch.put(RECORD + id, record.toByteString());
     }
 
-    static CatalogException labelTaken(DatabaseRecord record) {
+    static ControlException labelTaken(DatabaseRecord record) {
         return Kind.CONFLICT.error("there is already a database named '" + record.getLabel() + "'");
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the catalog's commands to groups, from any node. Thread-safe; its methods block, and throw
- * {@link CatalogException}.
+ * {@link ControlException}.
  */
 public final class GroupCalls {
     /** Enough for an intercontinental round trip and a leader's check with its voters. */
@@ -137,7 +137,7 @@ public final class GroupCalls {
                 .isPresent();
     }
 
-    private CatalogException belowLevel(String group) {
+    private ControlException belowLevel(String group) {
         GroupView view = route(group).map(GroupRoute::view).orElse(null);
         if (view == null || !view.hasState()) {
             return Kind.UNAVAILABLE.error("this node has not caught up with group " + group + " yet");
@@ -159,7 +159,7 @@ public final class GroupCalls {
         } catch (TimeoutException unanswered) {
             throw Kind.UNKNOWN.error(unanswered.getMessage() + "; the change may have been applied");
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNKNOWN);
+            throw ControlException.interrupted(Kind.UNKNOWN);
         } finally {
             if (idle.size() < IDLE_PROPOSERS_MAX) {
                 idle.push(proposer);
@@ -173,7 +173,7 @@ public final class GroupCalls {
         while (true) {
             try {
                 return readOnce(group, database, line, true);
-            } catch (CatalogException failed) {
+            } catch (ControlException failed) {
                 if (System.nanoTime() - deadlineNanos >= 0) {
                     throw failed;
                 }
@@ -191,7 +191,7 @@ public final class GroupCalls {
         } catch (TimeoutException unanswered) {
             throw Kind.UNAVAILABLE.error(String.valueOf(unanswered.getMessage()));
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         }
     }
 
@@ -200,7 +200,7 @@ public final class GroupCalls {
         try {
             return reader.awaitOnDisk(entry, known, isEnough, timeout);
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNKNOWN);
+            throw ControlException.interrupted(Kind.UNKNOWN);
         }
     }
 
@@ -212,7 +212,7 @@ public final class GroupCalls {
         throw errorOf(result);
     }
 
-    static CatalogException errorOf(InternalProposer.Result result) {
+    static ControlException errorOf(InternalProposer.Result result) {
         String answered = "group " + result.entry().group() + " answered: ";
         if (!(result.reply() instanceof Reply.Failure failure)) {
             return Kind.UNKNOWN.error(answered + result.reply());
@@ -224,7 +224,7 @@ public final class GroupCalls {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         }
     }
 }

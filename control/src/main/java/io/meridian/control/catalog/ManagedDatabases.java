@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Creates, changes, deletes and adopts databases while the cluster runs (ADR 0076, docs/databases.md).
  *
  * <p>It works on any node, and a change that has returned is visible through every node that reaches the metadata
- * group's leader. It checks nobody's rights. Thread-safe; its methods block, and throw {@link CatalogException}.
+ * group's leader. It checks nobody's rights. Thread-safe; its methods block, and throw {@link ControlException}.
  */
 public final class ManagedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedDatabases.class);
@@ -37,7 +37,7 @@ public final class ManagedDatabases {
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
-    private final GroupCopies copies;
+    private final GroupRecords copies;
     private final Repairs repairs;
     private final TokenIssuer tokens;
     private final Creations creations;
@@ -68,7 +68,7 @@ public final class ManagedDatabases {
         this.groups = groups;
         this.store = store;
         this.records = new DatabaseRecords(store);
-        this.copies = new GroupCopies(groups);
+        this.copies = new GroupRecords(groups);
         this.repairs = new Repairs(groups, store, records, copies);
         this.tokens = new TokenIssuer(settings.tokenKey());
         this.creations = new Creations(groups, store, records, repairs, tokens, catalog, settings.databasesMax());
@@ -160,7 +160,7 @@ public final class ManagedDatabases {
         return configured.recordOf(database, ConfiguredRecords.placementOf(main, groups.topology()));
     }
 
-    private CatalogException missing(String uuid) {
+    private ControlException missing(String uuid) {
         return findConfigured(uuid)
                 .map(database -> Kind.CONFLICT.error("database " + database.name()
                         + " is defined in the nodes' configuration files: change it there, or run 'meridian admin database adopt "
@@ -181,7 +181,7 @@ public final class ManagedDatabases {
      * @param alsoDo checks or changes other records in the same transaction
      */
     public DatabaseRecord update(String uuid, UnaryOperator<DatabaseRecord> change, Consumer<RecordBatch> alsoDo) {
-        Map<String, CatalogException> down = new HashMap<>();
+        Map<String, ControlException> down = new HashMap<>();
         int id = beginChange(uuid, down);
         DatabaseRecord updated = store.computeAfterSync(batch -> {
             DatabaseRecord before = readActive(batch, id, uuid);
@@ -217,7 +217,7 @@ public final class ManagedDatabases {
      * @param alsoDo checks or changes other records in the same transaction
      */
     public Issued rotateTokens(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
-        Map<String, CatalogException> down = new HashMap<>();
+        Map<String, ControlException> down = new HashMap<>();
         int id = beginChange(uuid, down);
         RecordStore.Revoked<Issued> revoked = store.beginRevocation(batch -> {
             DatabaseRecord.Builder record = readActive(batch, id, uuid).toBuilder();
@@ -228,7 +228,7 @@ public final class ManagedDatabases {
             return new Issued(writeNext(batch, record), issued);
         });
         Issued rotated = revoked.result();
-        GroupCopies.Survey opened = copies.open(rotated.record(), copies.servingGroups(rotated.record()), down);
+        GroupRecords.Responses opened = copies.open(rotated.record(), copies.servingGroups(rotated.record()), down);
         if (!opened.isComplete()) {
             throw Kind.UNKNOWN.error("the tokens were replaced, but passwords that ACL SETUSER gave their users stay"
                     + " valid until the database's group is back: " + opened.reason());
@@ -242,7 +242,7 @@ public final class ManagedDatabases {
     }
 
     /** Returns a database's id, once its record has whatever the metadata group has lost and its groups have not. */
-    private int beginChange(String uuid, Map<String, CatalogException> down) {
+    private int beginChange(String uuid, Map<String, ControlException> down) {
         store.sync();
         DatabaseRecord record = findActive(uuid).orElseThrow(() -> missing(uuid));
         repairs.learn(record.getId(), copies.inspect(record.getId(), copies.servingGroups(record), down));
@@ -287,7 +287,7 @@ public final class ManagedDatabases {
         store.sync();
         store.revoke(
                 () -> deleteAfterSync(uuid, alsoDo),
-                failed -> failed instanceof CatalogException refused && refused.kind() == Kind.NOT_FOUND);
+                failed -> failed instanceof ControlException refused && refused.kind() == Kind.NOT_FOUND);
     }
 
     private void deleteAfterSync(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
@@ -304,10 +304,10 @@ public final class ManagedDatabases {
         });
         DatabaseRecord deleting = revoked.result();
         List<String> serving = copies.servingGroups(deleting);
-        GroupCopies.Survey dropped;
+        GroupRecords.Responses dropped;
         try {
             dropped = repairs.drop(deleting.getId(), Set.of(), new HashMap<>());
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             throw unfinishedDeletion(failed.getMessage());
         }
         if (serving.stream().anyMatch(dropped.failures()::containsKey)) {
@@ -319,7 +319,7 @@ public final class ManagedDatabases {
             if (dropped.isComplete()) {
                 repairs.forget(deleting.getId());
             }
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("the reconciler will remove the record of {}: {}", deleting.getName(), failed.getMessage());
         }
     }
@@ -334,7 +334,7 @@ public final class ManagedDatabases {
         }
     }
 
-    private static CatalogException unfinishedDeletion(String reason) {
+    private static ControlException unfinishedDeletion(String reason) {
         return Kind.UNKNOWN.error(
                 "the database no longer accepts clients, and the cluster will delete its data as soon as it can: "
                         + reason);
@@ -363,11 +363,11 @@ public final class ManagedDatabases {
         List<String> serving = copies.servingGroups(record);
         serving.forEach(groups::requireLevel);
         // The metadata group may have lost an earlier adoption, and a rotation or deletion after it.
-        GroupCopies.Survey survey = copies.inspect(id, serving, new HashMap<>());
-        if (!survey.isComplete()) {
-            throw Kind.UNAVAILABLE.error(survey.reason());
+        GroupRecords.Responses responses = copies.inspect(id, serving, new HashMap<>());
+        if (!responses.isComplete()) {
+            throw Kind.UNAVAILABLE.error(responses.reason());
         }
-        repairs.learn(id, survey);
+        repairs.learn(id, responses);
         if (isDryRun) {
             return writeAdopted(store.newBatch(), record);
         }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class Reconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
-    /** Holds the last history of the metadata group in which all groups' copies were taken into account. */
+    /** Holds the last timeline of the metadata group in which all groups' copies were taken into account. */
     static final String RECONCILED = "catalog/reconciled";
 
     /** How long the node that changed a record has to finish its own work. */
@@ -55,12 +55,12 @@ public final class Reconciler implements AutoCloseable {
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
-    private final GroupCopies copies;
+    private final GroupRecords copies;
     private final Repairs repairs;
     private final LeaderTasks tasks = new LeaderTasks();
 
     // By database id; at most one for each database. Empty unless this node leads.
-    private final Map<Integer, Suspect> suspects = new ConcurrentHashMap<>();
+    private final Map<Integer, PendingCheck> pending = new ConcurrentHashMap<>();
     // When each recently changed record is due to be checked, by database id. Empty unless this node leads.
     private final Map<Integer, Long> changed = new ConcurrentHashMap<>();
     // What was true when each group was last compared. Empty unless this node leads.
@@ -74,16 +74,16 @@ public final class Reconciler implements AutoCloseable {
      * @param holders see {@link Repairs#settle}
      * @param problem why the last attempt failed
      */
-    private record Suspect(Set<String> holders, long dueNanos, int failures, String problem) {}
+    private record PendingCheck(Set<String> holders, long dueNanos, int failures, String problem) {}
 
-    private record Comparison(long topologyVersion, History ofRecords, History ofGroup) {}
+    private record Comparison(long topologyVersion, Timeline ofRecords, Timeline ofGroup) {}
 
     public Reconciler(Store replicas, GroupCalls groups, RecordStore store, ManagedDatabases databases) {
         this.replicas = replicas;
         this.groups = groups;
         this.store = store;
         this.records = databases.records();
-        this.copies = new GroupCopies(groups);
+        this.copies = new GroupRecords(groups);
         this.repairs = databases.repairs();
         records.onChange(ids -> {
             if (isLeading) {
@@ -92,13 +92,13 @@ public final class Reconciler implements AutoCloseable {
         });
     }
 
-    private void suspect(int id, Set<String> holders, long delayNanos) {
+    private void schedule(int id, Set<String> holders, long delayNanos) {
         long dueNanos = System.nanoTime() + delayNanos;
-        suspects.merge(id, new Suspect(holders, dueNanos, 0, ""), (old, _) -> {
+        pending.merge(id, new PendingCheck(holders, dueNanos, 0, ""), (old, _) -> {
             Set<String> all = new TreeSet<>(holders);
             all.addAll(old.holders());
             // Never postponed, because comparisons may follow each other closely.
-            return new Suspect(
+            return new PendingCheck(
                     all, old.dueNanos() - dueNanos < 0 ? old.dueNanos() : dueNanos, old.failures(), old.problem());
         });
     }
@@ -113,13 +113,13 @@ public final class Reconciler implements AutoCloseable {
         Replica own = replicas.replica(metadata).orElse(null);
         isLeading = own != null && own.isLeader() && groups.hasLevel(metadata);
         if (own == null || !isLeading) {
-            suspects.clear();
+            pending.clear();
             changed.clear();
             compared.clear();
         } else if (isMarkerDue
                 || !uncompared().isEmpty()
                 || changed.values().stream().anyMatch(Reconciler::isDue)
-                || suspects.values().stream().anyMatch(suspect -> isDue(suspect.dueNanos()))) {
+                || pending.values().stream().anyMatch(check -> isDue(check.dueNanos()))) {
             tasks.runWhileLeader("catalog", own, this::run);
         }
     }
@@ -131,7 +131,7 @@ public final class Reconciler implements AutoCloseable {
                 .filter(group -> groups.route(group)
                         // A group below the level has no copies, and one without a state may still be loading.
                         .filter(route -> groups.hasLevel(group) || !route.view().hasState())
-                        .filter(route -> !new Comparison(topology.version(), store.history(), History.of(route))
+                        .filter(route -> !new Comparison(topology.version(), store.timeline(), Timeline.of(route))
                                 .equals(compared.get(group)))
                         .isPresent())
                 .toList();
@@ -141,13 +141,13 @@ public final class Reconciler implements AutoCloseable {
         try {
             store.sync();
             takeDueChanges();
-            Map<String, CatalogException> down = new HashMap<>();
+            Map<String, ControlException> down = new HashMap<>();
             long version = groups.topology().version();
-            History history = store.history();
+            Timeline timeline = store.timeline();
             copies.list(uncompared().stream().filter(groups::hasLevel).toList(), down)
                     .forEach((group, listed) -> {
                         compare(group, listed);
-                        compared.put(group, new Comparison(version, history, listed.history()));
+                        compared.put(group, new Comparison(version, timeline, listed.timeline()));
                         isMarkerDue = true;
                     });
             compared.keySet().removeIf(group -> !groups.exists(group));
@@ -155,18 +155,18 @@ public final class Reconciler implements AutoCloseable {
             if (isMarkerDue && tenure.isHeld() && uncompared().isEmpty()) {
                 markReconciled();
             }
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("the records cannot be reconciled yet: {}", failed.getMessage());
         }
     }
 
     /** Finds the databases about which a group disagrees with the records. */
-    private void compare(String group, GroupCopies.Listed listed) {
+    private void compare(String group, GroupRecords.Listed listed) {
         Map<Integer, Integer> hashes = listed.databases().recordHashes();
         BitSet dropped = listed.databases().dropped();
         // A deletion that is under way gets its time, so that its hooks do not run twice at once.
         IntConsumer held =
-                id -> suspect(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
+                id -> schedule(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
         List<GroupView> views = groups.views();
         Set<String> existing = groups.topology().groups().stream()
                 .map(known -> known.id().toString())
@@ -187,27 +187,27 @@ public final class Reconciler implements AutoCloseable {
                 .ifPresent(route -> route.view().ownerships().keySet().stream()
                         .filter(records::isGone)
                         .forEach(held::accept));
-        suspectMissing(group, hashes.keySet(), existing, views);
+        checkMissing(group, hashes.keySet(), existing, views);
     }
 
     /** Finds the databases that a group should have opened, or that no group has. */
-    private void suspectMissing(String group, Set<Integer> open, Set<String> existing, List<GroupView> views) {
-        boolean reportsHomeless = group.equals(groups.metadataGroup());
+    private void checkMissing(String group, Set<Integer> open, Set<String> existing, List<GroupView> views) {
+        boolean reportsOrphans = group.equals(groups.metadataGroup());
         for (DatabaseRecords.Known known : records.known()) {
             int id = known.record().getId();
-            if (open.contains(id) || suspects.containsKey(id)) {
+            if (open.contains(id) || pending.containsKey(id)) {
                 continue;
             }
             Layout layout = groups.layoutOf(known.database(), views);
-            if (known.record().getState() != State.ACTIVE || (reportsHomeless && !existing.contains(layout.main()))) {
-                suspect(id, Set.of(), GRACE_NANOS);
+            if (known.record().getState() != State.ACTIVE || (reportsOrphans && !existing.contains(layout.main()))) {
+                schedule(id, Set.of(), GRACE_NANOS);
             } else if (layout.has(group)) {
-                suspect(id, Set.of(), 0);
+                schedule(id, Set.of(), 0);
             }
         }
     }
 
-    /** Turns the changes whose authors have had their time into suspects, or into one comparison if they are many. */
+    /** Turns the changes whose authors have had their time into pending, or into one comparison if they are many. */
     private void takeDueChanges() {
         List<Map.Entry<Integer, Long>> due = changed.entrySet().stream()
                 .filter(change -> isDue(change.getValue()))
@@ -223,38 +223,38 @@ public final class Reconciler implements AutoCloseable {
                     .filter(record -> record.getState() != State.ACTIVE)
                     .isPresent();
             if (changed.remove(id, change.getValue()) && (isUnfinished || !areMany)) {
-                suspect(id, Set.of(), 0);
+                schedule(id, Set.of(), 0);
             }
         }
     }
 
-    private void settleDue(LeaderTasks.Tenure tenure, Map<String, CatalogException> down) {
-        new TreeMap<>(suspects).forEach((id, suspect) -> {
-            if (isDue(suspect.dueNanos()) && tenure.isHeld()) {
-                settle(id, suspect, down);
+    private void settleDue(LeaderTasks.Tenure tenure, Map<String, ControlException> down) {
+        new TreeMap<>(pending).forEach((id, check) -> {
+            if (isDue(check.dueNanos()) && tenure.isHeld()) {
+                settle(id, check, down);
             }
         });
     }
 
-    private void settle(int id, Suspect suspect, Map<String, CatalogException> down) {
+    private void settle(int id, PendingCheck check, Map<String, ControlException> down) {
         try {
-            repairs.settle(id, suspect.holders(), down);
-            suspects.remove(id);
+            repairs.settle(id, check.holders(), down);
+            pending.remove(id);
         } catch (RuntimeException failed) {
-            String problem = failed instanceof CatalogException known ? known.getMessage() : failed.toString();
-            if (!(failed instanceof CatalogException) && !problem.equals(suspect.problem())) {
+            String problem = failed instanceof ControlException known ? known.getMessage() : failed.toString();
+            if (!(failed instanceof ControlException) && !problem.equals(check.problem())) {
                 LOG.error("database {} cannot be reconciled, and will be tried again", id, failed);
             }
-            long dueNanos = System.nanoTime() + BACKOFF.delayNanos(suspect.failures(), 0);
-            suspects.replace(id, suspect, new Suspect(suspect.holders(), dueNanos, suspect.failures() + 1, problem));
+            long dueNanos = System.nanoTime() + BACKOFF.delayNanos(check.failures(), 0);
+            pending.replace(id, check, new PendingCheck(check.holders(), dueNanos, check.failures() + 1, problem));
         }
     }
 
     /** Tells the nodes that the records are complete again; see {@link CatalogFollower}. */
     private void markReconciled() {
-        History history = store.history();
-        ByteString marker = history.encoded();
-        boolean isNeeded = history.epoch() != 0 || store.get(RECONCILED).isPresent() || records.size() > 0;
+        Timeline timeline = store.timeline();
+        ByteString marker = timeline.encoded();
+        boolean isNeeded = timeline.epoch() != 0 || store.get(RECONCILED).isPresent() || records.size() > 0;
         if (isNeeded && !store.get(RECONCILED).map(StoredRecord::value).equals(Optional.of(marker))) {
             store.change(batch -> batch.put(RECONCILED, marker));
         }
@@ -263,7 +263,7 @@ public final class Reconciler implements AutoCloseable {
 
     /** Some of the databases whose creation, change or deletion keeps failing, for the doctor. */
     public List<Finding> findings() {
-        return suspects.entrySet().stream()
+        return pending.entrySet().stream()
                 .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES)
                 .limit(FINDINGS_MAX)
                 .map(entry -> new Finding(

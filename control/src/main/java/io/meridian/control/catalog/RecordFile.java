@@ -51,7 +51,7 @@ final class RecordFile implements AutoCloseable {
     private @Nullable FileChannel channel;
     private long completeBytes;
     // The state in the first frame, which may be ahead of the next updates.
-    private History completeHistory = History.NONE;
+    private Timeline completeTimeline = Timeline.NONE;
     private long completeRevision;
     private boolean isUnsynced;
     private boolean hasFailed;
@@ -62,8 +62,8 @@ final class RecordFile implements AutoCloseable {
     }
 
     /** Reads the intact part of the file as one complete update; empty if there is none. */
-    Optional<RecordCopy.Update> read() {
-        RecordCopy.Update last = null;
+    Optional<RecordCache.Update> read() {
+        RecordCache.Update last = null;
         List<RecordTable.Entry> entries = new ArrayList<>();
         try {
             ByteReader in = new ByteReader(Bytes.of(Files.readAllBytes(path)));
@@ -80,10 +80,10 @@ final class RecordFile implements AutoCloseable {
             LOG.warn("{} is incomplete, and the rest will be fetched again: {}", path, damaged.getMessage());
         }
         return Optional.ofNullable(last)
-                .map(end -> new RecordCopy.Update(end.history(), end.revision(), true, entries));
+                .map(end -> new RecordCache.Update(end.timeline(), end.revision(), true, entries));
     }
 
-    private static RecordCopy.Update readFrame(ByteReader file) {
+    private static RecordCache.Update readFrame(ByteReader file) {
         int length = file.count(file.i32());
         int checksum = file.i32();
         int start = file.take(length);
@@ -91,26 +91,26 @@ final class RecordFile implements AutoCloseable {
             throw new CorruptBytesException("a checksum is wrong");
         }
         ByteReader in = new ByteReader(Bytes.of(file.array(), start, length));
-        History history = History.readFrom(in);
+        Timeline timeline = Timeline.readFrom(in);
         long revision = in.varint();
         List<RecordTable.Entry> entries = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             entries.add(RecordTable.Entry.readFrom(in));
         }
-        return new RecordCopy.Update(history, revision, false, entries);
+        return new RecordCache.Update(timeline, revision, false, entries);
     }
 
     /** Writes an update that the copy has applied. A failure is logged, and {@link #sync} tries again. */
-    void write(RecordCopy.Update update, RecordCopy copy) {
+    void write(RecordCache.Update update, RecordCache cache) {
         try {
             FileChannel open = channel;
             if (open == null
                     || update.isComplete()
-                    || !update.history().equals(completeHistory)
+                    || !update.timeline().equals(completeTimeline)
                     || open.size() > 2 * completeBytes + SLACK_BYTES) {
                 // After a failure, rewrite once a second rather than for each change.
                 if (!hasFailed) {
-                    rewrite(copy);
+                    rewrite(cache);
                 }
             } else if (update.revision() > completeRevision) {
                 append(open, update, new ByteWriter(1_024));
@@ -127,10 +127,10 @@ final class RecordFile implements AutoCloseable {
     }
 
     /** Makes the written updates survive a power loss. */
-    void sync(RecordCopy copy) {
+    void sync(RecordCache cache) {
         try {
             if (hasFailed) {
-                rewrite(copy);
+                rewrite(cache);
             } else if (isUnsynced && channel != null) {
                 channel.force(false);
                 isUnsynced = false;
@@ -140,9 +140,9 @@ final class RecordFile implements AutoCloseable {
         }
     }
 
-    private void rewrite(RecordCopy copy) throws IOException {
+    private void rewrite(RecordCache cache) throws IOException {
         close();
-        if (copy.revision() == 0 && !Files.exists(path)) {
+        if (cache.revision() == 0 && !Files.exists(path)) {
             hasFailed = false;
             return;
         }
@@ -151,9 +151,9 @@ final class RecordFile implements AutoCloseable {
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteWriter out = new ByteWriter(1 << 16);
             out.i32(MAGIC);
-            RecordCopy.Update all = copy.complete();
+            RecordCache.Update all = cache.complete();
             append(next, all, out);
-            completeHistory = all.history();
+            completeTimeline = all.timeline();
             completeRevision = all.revision();
             next.force(false);
             completeBytes = next.size();
@@ -169,10 +169,10 @@ final class RecordFile implements AutoCloseable {
     }
 
     /** @param out holds the bytes that precede the frame */
-    private static void append(FileChannel file, RecordCopy.Update update, ByteWriter out) throws IOException {
+    private static void append(FileChannel file, RecordCache.Update update, ByteWriter out) throws IOException {
         int head = out.length();
         out.i64(0);
-        update.history().writeTo(out);
+        update.timeline().writeTo(out);
         out.varint(update.revision());
         out.varint(update.entries().size());
         update.entries().forEach(entry -> entry.writeTo(out));

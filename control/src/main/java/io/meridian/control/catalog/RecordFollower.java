@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's {@link RecordCopy} up to date. The local replica of the metadata group, or the replica feed, reports
+ * Keeps a node's {@link RecordCache} up to date. The local replica of the metadata group, or the replica feed, reports
  * each change, and the follower then fetches what follows its revision. Thread-safe.
  */
 final class RecordFollower implements AutoCloseable {
@@ -50,7 +50,7 @@ final class RecordFollower implements AutoCloseable {
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(25), Duration.ofMillis(400));
 
     private final GroupCalls groups;
-    private final RecordCopy copy;
+    private final RecordCache cache;
     private final BackgroundThread thread = new BackgroundThread("records");
     private final Runnable followSoon = thread.coalesced(this::follow, Duration.ZERO);
     private final Runnable followLater = thread.coalesced(this::follow, CATCH_UP_DELAY);
@@ -72,10 +72,10 @@ final class RecordFollower implements AutoCloseable {
     private volatile boolean isAheadOfReplica;
 
     /** Loads the copy from the data directory. */
-    RecordFollower(GroupCalls groups, RecordCopy copy, Path directory) {
+    RecordFollower(GroupCalls groups, RecordCache cache, Path directory) {
         this.groups = groups;
-        this.copy = copy;
-        this.saver = new RecordSaver(copy, directory);
+        this.cache = cache;
+        this.saver = new RecordSaver(cache, directory);
     }
 
     /** Follows the route to the metadata group, and retries a failed fetch. Does not block. */
@@ -93,7 +93,7 @@ final class RecordFollower implements AutoCloseable {
             isBehind = true;
         }
         if (mayHaveRecords()
-                && (isBehind || isCutOff(view) || !History.of(route).equals(copy.history()))) {
+                && (isBehind || isCutOff(view) || !Timeline.of(route).equals(cache.timeline()))) {
             followSoon.run();
         }
     }
@@ -108,7 +108,7 @@ final class RecordFollower implements AutoCloseable {
 
     /** Nodes of earlier versions are not asked, because they do not know the query. */
     boolean mayHaveRecords() {
-        return copy.revision() > 0 || groups.hasLevel(groups.metadataGroup());
+        return cache.revision() > 0 || groups.hasLevel(groups.metadataGroup());
     }
 
     private static boolean isCutOff(GroupView view) {
@@ -130,7 +130,7 @@ final class RecordFollower implements AutoCloseable {
      * Fetches all changes that were committed before this call. Concurrent calls share one attempt.
      *
      * @param isPaced whether to keep a pause after the previous attempt
-     * @return fails with a {@link CatalogException}
+     * @return fails with a {@link ControlException}
      */
     synchronized CompletableFuture<Boolean> sync(boolean isPaced) {
         CompletableFuture<Boolean> shared = nextSync;
@@ -190,7 +190,7 @@ final class RecordFollower implements AutoCloseable {
             fetchNearestOrNewest();
             isBehind = false;
             failures = 0;
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("cannot fetch the records yet: {}", failed.getMessage());
             if (failures < QUICK_RETRIES) {
                 var _ = thread.schedule(followSoon, BACKOFF.delayNanos(failures++, 0));
@@ -211,26 +211,26 @@ final class RecordFollower implements AutoCloseable {
 
     /** @param isNewest whether to ask the leader, rather than the nearest replica */
     private void fetch(boolean isNewest) {
-        History history = copy.history();
-        long from = copy.revision();
+        Timeline timeline = cache.timeline();
+        long from = cache.revision();
         Fetched first = fetchPage(from, isNewest);
         if (!isNewest) {
-            isAheadOfReplica = first.history().equals(history) && first.page().revision() < from;
+            isAheadOfReplica = first.timeline().equals(timeline) && first.page().revision() < from;
         }
-        boolean continues = first.history().equals(history)
+        boolean continues = first.timeline().equals(timeline)
                 && first.page().compactedRevision() <= from
                 && (!isNewest || first.page().revision() >= from);
-        RecordCopy.Update update;
+        RecordCache.Update update;
         if (continues) {
             update = fetchRest(first, from, false, isNewest);
         } else {
             // A lagging replica must not replace the copy, because that would undo changes that the group still has.
-            boolean needsLeader = isNewest || (from > 0 && !first.history().equals(history));
+            boolean needsLeader = isNewest || (from > 0 && !first.timeline().equals(timeline));
             Fetched start = from == 0 ? first : fetchPage(0, needsLeader);
             update = fetchRest(start, start.page().revision(), true, needsLeader);
         }
         if (update.isComplete() || !update.entries().isEmpty()) {
-            copy.apply(update);
+            cache.apply(update);
             saver.add(update);
         }
         hasFetched = true;
@@ -241,12 +241,12 @@ final class RecordFollower implements AutoCloseable {
      *
      * @param knownRevision deletions after this revision must not be missed
      */
-    private RecordCopy.Update fetchRest(Fetched first, long knownRevision, boolean isComplete, boolean isNewest) {
+    private RecordCache.Update fetchRest(Fetched first, long knownRevision, boolean isComplete, boolean isNewest) {
         RecordTable.Page page = first.page();
         List<RecordTable.Entry> entries = new ArrayList<>(page.entries());
         while (page.hasMore()) {
             Fetched next = fetchPage(entries.getLast().revision(), isNewest);
-            if (!next.history().equals(first.history())
+            if (!next.timeline().equals(first.timeline())
                     || next.page().revision() < page.revision()
                     || next.page().compactedRevision() > knownRevision) {
                 throw Kind.UNAVAILABLE.error("the records changed too much while they were fetched");
@@ -254,10 +254,10 @@ final class RecordFollower implements AutoCloseable {
             page = next.page();
             entries.addAll(page.entries());
         }
-        return new RecordCopy.Update(first.history(), page.revision(), isComplete, entries);
+        return new RecordCache.Update(first.timeline(), page.revision(), isComplete, entries);
     }
 
-    private record Fetched(History history, RecordTable.Page page) {}
+    private record Fetched(Timeline timeline, RecordTable.Page page) {}
 
     private Fetched fetchPage(long after, boolean isNewest) {
         while (true) {
@@ -270,7 +270,7 @@ final class RecordFollower implements AutoCloseable {
                     result.reply() instanceof Reply.Failure failure && failure.kind() == FailureKind.REPLY_TOO_LARGE;
             if (!isTooLarge || pageBytes == 0) {
                 RecordTable.Page page = RecordTable.Page.readFrom(new ByteReader(GroupCalls.bulkOf(result)));
-                return new Fetched(History.of(result.entry()), page);
+                return new Fetched(Timeline.of(result.entry()), page);
             }
             // The other node has a low limits.reply-bytes.
             pageBytes /= 2;

@@ -14,7 +14,7 @@ final class RecordSaver implements AutoCloseable {
     /** More waiting updates than this are replaced by one rewrite of the file. */
     private static final int PENDING_MAX = 256;
 
-    private final RecordCopy copy;
+    private final RecordCache cache;
     // Guarded by itself.
     private final RecordFile file;
     private final BackgroundThread thread = new BackgroundThread("record-file");
@@ -22,43 +22,43 @@ final class RecordSaver implements AutoCloseable {
     private final Runnable syncSoon = thread.coalesced(this::sync, Duration.ofSeconds(1));
 
     // Guarded by the monitor.
-    private final List<RecordCopy.Update> pending = new ArrayList<>();
+    private final List<RecordCache.Update> pending = new ArrayList<>();
 
     /** Loads the copy from the data directory. */
-    RecordSaver(RecordCopy copy, Path directory) {
-        this.copy = copy;
+    RecordSaver(RecordCache cache, Path directory) {
+        this.cache = cache;
         this.file = new RecordFile(directory);
-        file.read().ifPresent(copy::apply);
+        file.read().ifPresent(cache::apply);
     }
 
     /** Saves an update that the copy has just applied. Does not block. */
-    synchronized void add(RecordCopy.Update update) {
+    synchronized void add(RecordCache.Update update) {
         if (update.isComplete() || pending.size() >= PENDING_MAX) {
             pending.clear();
             // The file takes the entries of a complete update from the copy.
-            pending.add(new RecordCopy.Update(update.history(), update.revision(), true, List.of()));
+            pending.add(new RecordCache.Update(update.timeline(), update.revision(), true, List.of()));
         } else {
             pending.add(update);
         }
         writeSoon.run();
     }
 
-    private synchronized List<RecordCopy.Update> takePending() {
-        List<RecordCopy.Update> taken = List.copyOf(pending);
+    private synchronized List<RecordCache.Update> takePending() {
+        List<RecordCache.Update> taken = List.copyOf(pending);
         pending.clear();
         return taken;
     }
 
     private void write() {
         synchronized (file) {
-            takePending().forEach(update -> file.write(update, copy));
+            takePending().forEach(update -> file.write(update, cache));
         }
         syncSoon.run();
     }
 
     private void sync() {
         synchronized (file) {
-            file.sync(copy);
+            file.sync(cache);
             if (file.needsSync()) {
                 syncSoon.run();
             }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.Args;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * include them.
  *
  * <p>Reads use the node's copy: they never block, and work while the group has no leader. The other methods block, and
- * throw {@link CatalogException}. Thread-safe.
+ * throw {@link ControlException}. Thread-safe.
  */
 public final class RecordStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordStore.class);
@@ -46,7 +46,7 @@ public final class RecordStore implements AutoCloseable {
     private static final Backoff CONFLICT_BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(64));
 
     private final GroupCalls groups;
-    private final RecordCopy copy = new RecordCopy();
+    private final RecordCache cache = new RecordCache();
     private final RecordFollower follower;
 
     /** A change of one record: {@code before} is empty if it was added, and {@code after} if it was deleted. */
@@ -55,7 +55,7 @@ public final class RecordStore implements AutoCloseable {
     /** Loads the copy that the node has in its data directory. The first {@link #tick} starts to follow the group. */
     public RecordStore(GroupCalls groups, Path directory) {
         this.groups = groups;
-        this.follower = new RecordFollower(groups, copy, directory);
+        this.follower = new RecordFollower(groups, cache, directory);
     }
 
     /** Call about once a second, and after each topology change. Does not block. */
@@ -64,7 +64,7 @@ public final class RecordStore implements AutoCloseable {
     }
 
     public Optional<StoredRecord> get(String key) {
-        return copy.get(key);
+        return cache.get(key);
     }
 
     /** The records whose keys start with a prefix, in order of key. */
@@ -74,7 +74,7 @@ public final class RecordStore implements AutoCloseable {
 
     /** Like {@link #list}, without copying; it may or may not show changes that are applied meanwhile. */
     public Stream<StoredRecord> stream(String prefix) {
-        return copy.withPrefix(prefix);
+        return cache.withPrefix(prefix);
     }
 
     /**
@@ -83,7 +83,7 @@ public final class RecordStore implements AutoCloseable {
      * bring back earlier ones.
      */
     public void onChange(Consumer<List<Change>> listener) {
-        copy.onChange(listener);
+        cache.onChange(listener);
     }
 
     /** Whether the node is about to fetch the changes that it has missed while it was down. */
@@ -93,7 +93,7 @@ public final class RecordStore implements AutoCloseable {
 
     /** The revision of the last change that the copy has. */
     public long revision() {
-        return copy.revision();
+        return cache.revision();
     }
 
     /**
@@ -104,12 +104,12 @@ public final class RecordStore implements AutoCloseable {
         Epoch epoch = groups.metadataEpoch();
         return epoch.getNumber() != 0
                 && epoch.getSource().isEmpty()
-                && copy.publishedHistory().epoch() != epoch.getNumber()
+                && cache.publishedTimeline().epoch() != epoch.getNumber()
                 && follower.mayHaveRecords();
     }
 
-    History history() {
-        return copy.history();
+    Timeline timeline() {
+        return cache.timeline();
     }
 
     /**
@@ -122,7 +122,7 @@ public final class RecordStore implements AutoCloseable {
             try {
                 syncOnce();
                 return;
-            } catch (CatalogException failed) {
+            } catch (ControlException failed) {
                 if (System.nanoTime() - deadlineNanos >= 0) {
                     throw failed;
                 }
@@ -136,7 +136,7 @@ public final class RecordStore implements AutoCloseable {
         try {
             syncOnce();
             return true;
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("using the local copy of the records: {}", failed.getMessage());
             return false;
         }
@@ -146,14 +146,14 @@ public final class RecordStore implements AutoCloseable {
         try {
             var _ = follower.sync(false).get(SYNC_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof CatalogException refused) {
+            if (failed.getCause() instanceof ControlException refused) {
                 throw Kind.UNAVAILABLE.error(refused.getMessage());
             }
             throw new IllegalStateException("the records cannot be fetched", failed);
         } catch (TimeoutException _) {
             throw Kind.UNAVAILABLE.error("the metadata group " + groups.metadataGroup() + " does not answer");
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         }
     }
 
@@ -166,7 +166,7 @@ public final class RecordStore implements AutoCloseable {
 
     /** Starts a transaction on the node's copy, for {@link #commit}. */
     public RecordBatch newBatch() {
-        return new RecordBatch(copy::get);
+        return new RecordBatch(cache::get);
     }
 
     /**
@@ -191,7 +191,7 @@ public final class RecordStore implements AutoCloseable {
                     ? Kind.CONFLICT.error(failure.detail() + ": delete some first")
                     : GroupCalls.errorOf(result);
         }
-        if (!awaitNearest(History.of(result.entry()), revision)) {
+        if (!awaitNearest(Timeline.of(result.entry()), revision)) {
             var _ = trySync();
         }
         if (batch.isRevocation()) {
@@ -210,39 +210,39 @@ public final class RecordStore implements AutoCloseable {
      * @param isNotFound whether the request's error says that there is nothing to revoke
      */
     public void revoke(Runnable request, Predicate<RuntimeException> isNotFound) {
-        History seen = copy.history();
+        Timeline seen = cache.timeline();
         try {
             request.run();
         } catch (RuntimeException failed) {
-            if (isNotFound.test(failed) && copy.revision() > 0) {
+            if (isNotFound.test(failed) && cache.revision() > 0) {
                 new Revocation(groups, latestEntry(seen)).confirm();
             }
             throw failed;
         }
     }
 
-    /** An entry at or after every change that the copy has shown in this history. */
-    private Layout.Fence latestEntry(History seen) {
+    /** An entry at or after every change that the copy has shown in this timeline. */
+    private Layout.Fence latestEntry(Timeline seen) {
         InternalProposer.Result read;
         try {
             read = groups.read(
-                    groups.metadataGroup(), OpenDatabases.SYSTEM_ID, CatalogCommands.changesLine(copy.revision(), 0));
-        } catch (CatalogException failed) {
+                    groups.metadataGroup(), OpenDatabases.SYSTEM_ID, CatalogCommands.changesLine(cache.revision(), 0));
+        } catch (ControlException failed) {
             throw Kind.UNKNOWN.error(
                     "the change is in effect, but cannot be confirmed: repeat the request; " + failed.getMessage());
         }
-        if (!History.of(read.entry()).equals(seen)) {
+        if (!Timeline.of(read.entry()).equals(seen)) {
             throw Revocation.overtaken();
         }
         return read.entry();
     }
 
-    private boolean awaitNearest(History history, long revision) {
+    private boolean awaitNearest(Timeline timeline, long revision) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NEAREST_MILLIS);
         try {
             while (true) {
-                CompletableFuture<Boolean> next = copy.nextUpdate();
-                if (copy.history().equals(history) && copy.revision() >= revision) {
+                CompletableFuture<Boolean> next = cache.nextUpdate();
+                if (cache.timeline().equals(timeline) && cache.revision() >= revision) {
                     return true;
                 }
                 var _ = next.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -285,7 +285,7 @@ public final class RecordStore implements AutoCloseable {
      * transaction writes nothing, the revocation is that of an earlier attempt.
      */
     <T> Revoked<T> beginRevocation(Function<RecordBatch, T> transaction) {
-        History seen = copy.history();
+        Timeline seen = cache.timeline();
         Committed<T> committed = run(transaction);
         Revocation revocation = new Revocation(groups, committed.entry().orElseGet(() -> latestEntry(seen)));
         revocation.awaitReachable();

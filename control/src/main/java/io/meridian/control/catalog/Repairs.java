@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings one database's record and its groups' copies into agreement, and completes its deletion. Any node may do so at
  * any time, because every step is idempotent or a compare-and-set. Thread-safe; its methods block, and throw
- * {@link CatalogException}.
+ * {@link ControlException}.
  */
 final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
@@ -31,10 +31,10 @@ final class Repairs {
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
-    private final GroupCopies copies;
+    private final GroupRecords copies;
     private final List<ManagedDatabases.DropHook> hooks = new CopyOnWriteArrayList<>();
 
-    Repairs(GroupCalls groups, RecordStore store, DatabaseRecords records, GroupCopies copies) {
+    Repairs(GroupCalls groups, RecordStore store, DatabaseRecords records, GroupRecords copies) {
         this.groups = groups;
         this.store = store;
         this.records = records;
@@ -49,24 +49,24 @@ final class Repairs {
      * Does whatever a database still needs; throws if that is not possible yet. The caller has synced the store.
      *
      * @param holders groups that are known to have a copy, or to have dropped it
-     * @param down see {@link GroupCopies#inspect}
+     * @param down see {@link GroupRecords#inspect}
      */
-    void settle(int id, Set<String> holders, Map<String, CatalogException> down) {
+    void settle(int id, Set<String> holders, Map<String, ControlException> down) {
         if (!records.isDeleted(id)) {
             Set<String> asked = new TreeSet<>(holders);
             records.find(id).ifPresent(record -> asked.addAll(copies.servingGroups(record)));
-            GroupCopies.Survey survey = copies.inspect(id, asked, down);
-            learn(id, survey);
+            GroupRecords.Responses responses = copies.inspect(id, asked, down);
+            learn(id, responses);
             if (!records.isDeleted(id)) {
-                if (!survey.isComplete()
+                if (!responses.isComplete()
                         && records.find(id).filter(Repairs::isActive).isEmpty()) {
-                    throw Kind.UNAVAILABLE.error(survey.reason());
+                    throw Kind.UNAVAILABLE.error(responses.reason());
                 }
-                records.find(id).ifPresent(record -> finishOrWithdraw(record, survey, down));
+                records.find(id).ifPresent(record -> finishOrWithdraw(record, responses, down));
             }
         }
         if (records.isDeleted(id)) {
-            GroupCopies.Survey dropped = drop(id, holders, down);
+            GroupRecords.Responses dropped = drop(id, holders, down);
             if (!dropped.isComplete()) {
                 throw Kind.UNAVAILABLE.error(dropped.reason());
             }
@@ -79,18 +79,18 @@ final class Repairs {
     }
 
     private void finishOrWithdraw(
-            DatabaseRecord record, GroupCopies.Survey survey, Map<String, CatalogException> down) {
+            DatabaseRecord record, GroupRecords.Responses responses, Map<String, ControlException> down) {
         if (!isActive(record)) {
             // Its group has no copy, or learn would have activated it. So nobody has been able to write to it.
             LOG.info("database {} was not created completely, and is withdrawn", record.getName());
             var _ = withdraw(record.getId());
             return;
         }
-        Map<String, DatabaseRecord> held = survey.copies();
+        Map<String, DatabaseRecord> held = responses.copies();
         List<String> outdated = copies.servingGroups(record).stream()
                 .filter(group -> !record.equals(held.get(group)))
                 .toList();
-        GroupCopies.Survey opened = copies.open(record, outdated, down);
+        GroupRecords.Responses opened = copies.open(record, outdated, down);
         if (!opened.isComplete()) {
             throw Kind.UNAVAILABLE.error(opened.reason());
         }
@@ -115,19 +115,20 @@ final class Repairs {
     }
 
     /** Updates a record with whatever its groups know better: a drop, a later revision, or that it exists at all. */
-    void learn(int id, GroupCopies.Survey survey) {
-        Map<String, DatabaseRecord> held = survey.copies();
+    void learn(int id, GroupRecords.Responses responses) {
+        Map<String, DatabaseRecord> held = responses.copies();
         Optional<DatabaseRecord> known = records.find(id).filter(record -> groups.exists(record.getFirstGroup()));
-        if (!survey.isDropped() && held.values().stream().allMatch(copy -> known.equals(Optional.of(copy)))) {
+        if (!responses.isDropped() && held.values().stream().allMatch(copy -> known.equals(Optional.of(copy)))) {
             return;
         }
-        // The store is synced after the survey, so a copy that is ahead of its record has survived a loss.
+        // The store is synced after the groups have answered, so a copy that is ahead of its record has survived a
+        // loss.
         Optional<String> repair = store.compute(batch -> {
             DatabaseRecord record = DatabaseRecords.read(batch, id).orElse(null);
             if (record == null ? records.isGone(id) : record.getState() == State.DELETING) {
                 return Optional.empty();
             }
-            return survey.isDropped() ? learnDrop(batch, id, record) : learnCopies(batch, record, survey);
+            return responses.isDropped() ? learnDrop(batch, id, record) : learnCopies(batch, record, responses);
         });
         repair.ifPresent(what -> LOG.info("database {}: {}", id, what));
     }
@@ -142,13 +143,13 @@ final class Repairs {
     }
 
     private Optional<String> learnCopies(
-            RecordBatch batch, @Nullable DatabaseRecord record, GroupCopies.Survey survey) {
+            RecordBatch batch, @Nullable DatabaseRecord record, GroupRecords.Responses responses) {
         // Without a record, wait for all groups: one that does not answer may have dropped the database.
-        if (record == null && !survey.isComplete()) {
+        if (record == null && !responses.isComplete()) {
             return Optional.empty();
         }
         DatabaseRecord merged = record;
-        for (DatabaseRecord copy : survey.copies().values()) {
+        for (DatabaseRecord copy : responses.copies().values()) {
             if (merged == null || merged.getState() == State.CREATING) {
                 merged = copy;
             } else if (merged.getUuid().equals(copy.getUuid())) {
@@ -158,7 +159,7 @@ final class Repairs {
         if (merged == null) {
             return Optional.empty();
         }
-        merged = withExistingGroup(merged, survey);
+        merged = withExistingGroup(merged, responses);
         if (merged.equals(record)) {
             return Optional.empty();
         }
@@ -167,8 +168,8 @@ final class Repairs {
     }
 
     /** Follows a group that was restored under another region's name. */
-    private DatabaseRecord withExistingGroup(DatabaseRecord record, GroupCopies.Survey survey) {
-        Set<String> holders = survey.copies().keySet();
+    private DatabaseRecord withExistingGroup(DatabaseRecord record, GroupRecords.Responses responses) {
+        Set<String> holders = responses.copies().keySet();
         if (groups.exists(record.getFirstGroup())
                 || holders.size() != 1
                 || groups.layoutOf(Database.of(record)).generation() > 0) {
@@ -208,7 +209,7 @@ final class Repairs {
      * Runs the hooks for a database that is being deleted, and then drops it in all groups that may have some of it.
      * Throws if a hook fails.
      */
-    GroupCopies.Survey drop(int id, Set<String> holders, Map<String, CatalogException> down) {
+    GroupRecords.Responses drop(int id, Set<String> holders, Map<String, ControlException> down) {
         Set<String> all = new LinkedHashSet<>();
         records.find(id).ifPresent(record -> {
             // A withdrawn database has never had a client.
@@ -226,7 +227,7 @@ final class Repairs {
         try {
             hook.run(record);
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNAVAILABLE);
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         } catch (IOException | TimeoutException failed) {
             throw Kind.UNAVAILABLE.error(String.valueOf(failed.getMessage()));
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
@@ -74,11 +74,11 @@ final class Revocation {
         try {
             Thread.sleep(GroupCalls.RETRY_MILLIS);
         } catch (InterruptedException _) {
-            throw CatalogException.interrupted(Kind.UNKNOWN);
+            throw ControlException.interrupted(Kind.UNKNOWN);
         }
     }
 
-    static CatalogException overtaken() {
+    static ControlException overtaken() {
         return Kind.UNKNOWN.error("a failover or a move may have undone the change: repeat the request");
     }
 

@@ -116,8 +116,8 @@ public final class AutomaticChanges {
         }
     }
 
-    /** Whether {@link #endHopelessMove} may have anything to do. Does not block. */
-    public boolean mayHaveHopelessMove() {
+    /** Whether {@link #endStuckMove} may have anything to do. Does not block. */
+    public boolean mayHaveStuckMove() {
         Topology now = loader.topology();
         return now.move()
                 .filter(move -> router.catalog().isDeleted(move.getDatabase())
@@ -140,7 +140,7 @@ public final class AutomaticChanges {
      * that not even a failover helps. It would block all other changes. The groups settle a switch that was under way
      * once both have a leader again.
      */
-    public void endHopelessMove() {
+    public void endStuckMove() {
         ReplicaReports reports = loader.collectReports(false);
         MoveRecord move = reports.topology().move().orElse(null);
         if (move == null) {

@@ -32,10 +32,10 @@ public final class GroupRemovals {
     private final MetadataLoader loader;
     private final Router router;
     private final KnownLayouts layouts;
-    private final Census census;
+    private final DatabaseSource source;
 
     /** Lists the databases that need a group. */
-    public interface Census {
+    public interface DatabaseSource {
         /** All configured and managed databases as of now, including those being created, but not deleted. */
         List<Database> current() throws RefusedException;
 
@@ -49,11 +49,11 @@ public final class GroupRemovals {
         void make(TopologyEdit edit, Function<Group, Optional<String>> contents) throws RefusedException;
     }
 
-    public GroupRemovals(MetadataLoader loader, Router router, Census census) {
+    public GroupRemovals(MetadataLoader loader, Router router, DatabaseSource source) {
         this.loader = loader;
         this.router = router;
         this.layouts = new KnownLayouts(router);
-        this.census = census;
+        this.source = source;
     }
 
     /** Whether all nodes understand the topology's fields for managed databases. */
@@ -152,7 +152,7 @@ public final class GroupRemovals {
     private Function<Group, Optional<String>> contents(TopologyEdit edit, ReplicaReports reports)
             throws RefusedException {
         Topology before = reports.topology();
-        List<Database> databases = census.current();
+        List<Database> databases = source.current();
         databases.forEach(database -> edit.recordLayout(database, layouts.of(database, before)));
         Topology now = edit.now();
         return group -> {
@@ -168,7 +168,7 @@ public final class GroupRemovals {
             if (reports.hasKeys(group)) {
                 return Optional.of("keys");
             }
-            return !group.isStarting() && reports.leaderOf(group).isPresent() && census.mayHaveOpenDatabases(group.id())
+            return !group.isStarting() && reports.leaderOf(group).isPresent() && source.mayHaveOpenDatabases(group.id())
                     ? Optional.of("databases that are being deleted, moved or recovered")
                     : Optional.empty();
         };

@@ -29,7 +29,7 @@ final class CleanupQueue {
      *
      * @param firstGroup its initial group
      */
-    record IdleDatabase(int id, String firstGroup, Layout effective) {}
+    record SettledDatabase(int id, String firstGroup, Layout effective) {}
 
     /** This node's view of a group. */
     record GroupStatus(String group, boolean isLeader, boolean isServing, Map<Integer, KeyOwnership> residences) {}
@@ -63,9 +63,9 @@ final class CleanupQueue {
      *
      * @param skipsRetained whether to skip {@link Retained} tasks this time
      */
-    Optional<Assignment> next(List<IdleDatabase> databases, List<GroupStatus> groups, boolean skipsRetained) {
+    Optional<Assignment> next(List<SettledDatabase> databases, List<GroupStatus> groups, boolean skipsRetained) {
         Map<Partition, Cleanup> found = new LinkedHashMap<>();
-        for (IdleDatabase database : databases) {
+        for (SettledDatabase database : databases) {
             for (GroupStatus group : groups) {
                 if (group.isLeader()) {
                     find(database, group, groups)
@@ -93,7 +93,7 @@ final class CleanupQueue {
         return waiting.contains(partition);
     }
 
-    private static Optional<Cleanup> find(IdleDatabase database, GroupStatus own, List<GroupStatus> groups) {
+    private static Optional<Cleanup> find(SettledDatabase database, GroupStatus own, List<GroupStatus> groups) {
         Layout effective = database.effective();
         if (effective.generation() == 0 && !own.residences().containsKey(database.id())) {
             return Optional.empty();
@@ -122,12 +122,12 @@ final class CleanupQueue {
                         : new Retained(effective));
     }
 
-    private static KeyOwnership ownershipIn(GroupStatus group, IdleDatabase database) {
+    private static KeyOwnership ownershipIn(GroupStatus group, SettledDatabase database) {
         KeyOwnership known = group.residences().get(database.id());
         return known == null ? KeyOwnership.initial(group.group(), Layout.first(database.firstGroup())) : known;
     }
 
-    private static boolean lacksKeys(IdleDatabase database, GroupStatus own, List<GroupStatus> groups) {
+    private static boolean lacksKeys(SettledDatabase database, GroupStatus own, List<GroupStatus> groups) {
         if (!database.effective().has(own.group())) {
             return false;
         }
@@ -138,7 +138,7 @@ final class CleanupQueue {
     }
 
     /** Whether a group has not adopted the current layout, or still has another group's keys. */
-    private static boolean isOutdated(IdleDatabase database, KeyOwnership ownership) {
+    private static boolean isOutdated(SettledDatabase database, KeyOwnership ownership) {
         long effective = database.effective().generation();
         if (ownership.isInitial()) {
             // A group that was restored or failed over to a state from before the move.
@@ -154,14 +154,14 @@ final class CleanupQueue {
      *
      * @param own the group whose old keys would be removed
      */
-    private static boolean doOthersServe(IdleDatabase database, String own, List<GroupStatus> groups) {
+    private static boolean doOthersServe(SettledDatabase database, String own, List<GroupStatus> groups) {
         return database.effective().groups().stream()
                 .filter(name -> !name.equals(own))
                 .allMatch(name ->
                         groups.stream().anyMatch(group -> group.group().equals(name) && serves(group, database)));
     }
 
-    private static boolean serves(GroupStatus group, IdleDatabase database) {
+    private static boolean serves(GroupStatus group, SettledDatabase database) {
         KeyOwnership ownership = group.residences().get(database.id());
         return group.isServing()
                 && ownership != null

@@ -45,7 +45,7 @@ public record LayoutCheck(
      */
     public List<Finding> findings() {
         List<Finding> found = new ArrayList<>();
-        for (Database database : idleDatabases().toList()) {
+        for (Database database : settledDatabases().toList()) {
             Layout effective = newest(database);
             for (String group : effective.groups()) {
                 Replica replica = store.replica(group).orElse(null);
@@ -67,7 +67,7 @@ public record LayoutCheck(
     }
 
     /** The databases that are not moving. */
-    private Stream<Database> idleDatabases() {
+    private Stream<Database> settledDatabases() {
         return catalog.databases().stream().filter(database -> !moves.isMoving(database.id()));
     }
 

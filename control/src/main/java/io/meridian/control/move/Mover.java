@@ -111,22 +111,22 @@ public final class Mover implements AutoCloseable {
         }
         scansLeft--;
         Optional<CleanupQueue.Assignment> assignment = cleanupQueue.next(
-                idleDatabases(), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
+                settledDatabases(), input.groups(), System.nanoTime() - retainedNanos < RETAINED_PAUSE_NANOS);
         errors.keySet().removeIf(partition -> !cleanupQueue.hasWork(partition));
         oldKeys.retainOnly(cleanupQueue::hasWork);
         assignment.ifPresent(now -> start(now.partition(), _ -> cleanUp(now.partition(), now.cleanup())));
     }
 
-    private List<CleanupQueue.IdleDatabase> idleDatabases() {
-        List<CleanupQueue.IdleDatabase> idleDatabases = new ArrayList<>();
+    private List<CleanupQueue.SettledDatabase> settledDatabases() {
+        List<CleanupQueue.SettledDatabase> settledDatabases = new ArrayList<>();
         for (int id : knownLayouts.movedDatabases(moves.topology())) {
             Database database = catalog.find(id).orElse(null);
             if (database != null && !moves.isMoving(id)) {
-                idleDatabases.add(new CleanupQueue.IdleDatabase(
+                settledDatabases.add(new CleanupQueue.SettledDatabase(
                         id, database.placement().group().toString(), layouts.now(database)));
             }
         }
-        return idleDatabases;
+        return settledDatabases;
     }
 
     private List<CleanupQueue.GroupStatus> groupStatuses() {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.CatalogException;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.GroupAllocator;
 import io.meridian.control.catalog.RecordStore;
 import io.meridian.control.controller.OnDemandGroups;
@@ -57,7 +57,7 @@ public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore sto
         }
     }
 
-    private static CatalogException stopping() {
+    private static ControlException stopping() {
         Thread.currentThread().interrupt();
         return Kind.UNAVAILABLE.error("the node is stopping");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.GroupCalls;
 import io.meridian.control.catalog.RecordStore;
@@ -22,7 +22,7 @@ import java.util.Map;
 
 /** Tells which databases need a group, from the latest records and from the group itself. Thread-safe. */
 public record CatalogCensus(Router router, RecordStore store, DatabaseRecords records, GroupCalls groups)
-        implements GroupRemovals.Census {
+        implements GroupRemovals.DatabaseSource {
     @Override
     public List<Database> current() throws RefusedException {
         if (!store.trySync() && hasLevel(groups.metadataGroup())) {
@@ -52,7 +52,7 @@ public record CatalogCensus(Router router, RecordStore store, DatabaseRecords re
                 }
             }
             return true;
-        } catch (CatalogException _) {
+        } catch (ControlException _) {
             return true;
         }
     }

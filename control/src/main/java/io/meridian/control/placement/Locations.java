@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.OnDemandGroups;
@@ -90,7 +90,7 @@ public final class Locations {
 
     /**
      * Returns a record that asks for these read regions beside the home that the database has now, for
-     * {@code ManagedDatabases.update}. Throws CatalogException if that needs a group that may not be added.
+     * {@code ManagedDatabases.update}. Throws ControlException if that needs a group that may not be added.
      */
     public DatabaseRecord withReadRegions(DatabaseRecord record, List<String> readRegions) {
         Topology now = topology.get();

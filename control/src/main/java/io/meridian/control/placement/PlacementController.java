@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class PlacementController implements AutoCloseable {
     private static final String TASK = "placement";
     private static final long STEP_MILLIS = 100;
-    /** Each check of a move that may be hopeless asks all nodes. */
+    /** Each check of a move that may be stuck asks all nodes. */
     private static final long MOVE_CHECK_MILLIS = 1_000;
 
     private final MetadataLoader loader;
@@ -71,13 +71,13 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private boolean hasWork() {
-        return cleanup.hasWork() || relocations.hasWork() || changes.mayHaveHopelessMove();
+        return cleanup.hasWork() || relocations.hasWork() || changes.mayHaveStuckMove();
     }
 
     private void run(LeaderTasks.Tenure tenure) throws InterruptedException {
         while (tenure.isHeld() && hasWork()) {
-            if (changes.mayHaveHopelessMove()) {
-                changes.endHopelessMove();
+            if (changes.mayHaveStuckMove()) {
+                changes.endStuckMove();
                 Thread.sleep(MOVE_CHECK_MILLIS);
             }
             cleanup.step();

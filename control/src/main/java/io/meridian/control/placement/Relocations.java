@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.catalog.RecordStore;
 import io.meridian.control.controller.AutomaticChanges;
@@ -132,7 +132,7 @@ final class Relocations {
             if (record != null) {
                 advance(record, last != null);
             }
-        } catch (RefusedException | TimeoutException | CatalogException failed) {
+        } catch (RefusedException | TimeoutException | ControlException failed) {
             postpone(id, AFTER_REFUSAL, String.valueOf(failed.getMessage()));
         } catch (RuntimeException failed) {
             LOG.error("the placement of database {} cannot be changed", id, failed);

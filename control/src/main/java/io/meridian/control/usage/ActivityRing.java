@@ -82,7 +82,7 @@ final class ActivityRing {
 
     /** Adds to the open interval. */
     void add(int database, ActivitySample sample) {
-        open.merge(database, sample, ActivitySample::then);
+        open.merge(database, sample, ActivitySample::followedBy);
     }
 
     /** Closes the open interval if the clock has left it, in either direction. */

@@ -42,14 +42,14 @@ public record ActivitySample(ActivityCounts counts, long connections, long keys,
     }
 
     /** Appends the activity that followed. */
-    ActivitySample then(ActivitySample later) {
+    ActivitySample followedBy(ActivitySample later) {
         ActivitySample sized = later.hasSize() ? later : this;
         return new ActivitySample(
                 counts.plus(later.counts), Math.max(connections, later.connections), sized.keys, sized.bytes);
     }
 
     /** Adds another node's activity during the same time. Replicas have the same size, apart from their lag. */
-    ActivitySample beside(ActivitySample other) {
+    ActivitySample plusNode(ActivitySample other) {
         return new ActivitySample(
                 counts.plus(other.counts),
                 connections + other.connections,

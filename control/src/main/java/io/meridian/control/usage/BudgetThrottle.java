@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.metadata.Database;
 import io.meridian.proto.NodeUsage;
 import io.meridian.router.Router;
@@ -117,7 +117,7 @@ public final class BudgetThrottle {
                             of);
                 }
             });
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("the budgets in group {} could not be checked: {}", group, failed.getMessage());
         } finally {
             synchronized (this) {

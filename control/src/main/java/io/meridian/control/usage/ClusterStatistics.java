@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.metadata.Database;
 import java.time.YearMonth;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class ClusterStatistics {
     }
 
     /**
-     * A month's usage, with what the answering nodes have not reported yet. Throws {@link CatalogException} if a group
+     * A month's usage, with what the answering nodes have not reported yet. Throws {@link ControlException} if a group
      * does not answer, or if the month is not kept.
      */
     public DatabaseUsage usageIn(Database database, YearMonth month) {
@@ -54,7 +54,7 @@ public final class ClusterStatistics {
         try {
             recorded = Optional.of(
                     reader.read(database, Math.min(today - DAYS + 1, Months.firstDay(Months.ofDay(today))), today));
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             problem = failed.getMessage();
         }
         long nowMillis = reader.nowMillis();

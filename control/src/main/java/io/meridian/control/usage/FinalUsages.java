@@ -3,7 +3,7 @@ package io.meridian.control.usage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.FormerOwners;
 import io.meridian.control.catalog.RecordBatch;
@@ -145,7 +145,7 @@ public final class FinalUsages {
         });
         try {
             tidy(Months.firstKept(today));
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.debug("the next deletion will remove old usage records: {}", failed.getMessage());
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.concurrent.TimeUnit;
@@ -34,10 +34,10 @@ public final class Months {
         return ofDay(today).minusMonths(EARLIER_KEPT);
     }
 
-    /** Throws CatalogException unless a month has begun, and its usage is still kept. */
+    /** Throws ControlException unless a month has begun, and its usage is still kept. */
     static void requireKept(YearMonth month, long today) {
         if (month.isBefore(firstKept(today)) || month.isAfter(ofDay(today))) {
-            throw CatalogException.Kind.INVALID.error("there is no usage for " + month
+            throw ControlException.Kind.INVALID.error("there is no usage for " + month
                     + ": it is kept for the months from " + firstKept(today) + " to " + ofDay(today));
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.FormerOwners;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.catalog.RecordStore;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Draws up monthly statements. One is either complete or not returned at all. Thread-safe; its methods block, and throw
- * {@link CatalogException}.
+ * {@link ControlException}.
  */
 public final class Statements {
     private final RecordStore store;
@@ -60,7 +60,7 @@ public final class Statements {
                 .forEach(record -> records.put(record.getId(), record));
 
         Map<Integer, List<Line>> lines = new HashMap<>();
-        Map<Integer, CatalogException> unread = new HashMap<>();
+        Map<Integer, ControlException> unread = new HashMap<>();
         reader.readAll(
                 records.values().stream().map(this::parse).toList(),
                 Months.firstDay(month),

@@ -37,10 +37,10 @@ public record TimeSeries(List<Point> points, long connections, List<String> miss
                     / seconds;
         }
 
-        private Point then(Point later) {
+        private Point followedBy(Point later) {
             Map<String, Long> all = new HashMap<>(calls);
             later.calls.forEach((name, count) -> all.merge(name, count, Long::sum));
-            return new Point(startSecond, seconds + later.seconds, sample.then(later.sample), all);
+            return new Point(startSecond, seconds + later.seconds, sample.followedBy(later.sample), all);
         }
     }
 
@@ -60,11 +60,11 @@ public record TimeSeries(List<Point> points, long connections, List<String> miss
                     own.merge(
                             (int) Math.min(index, samples.length - 1),
                             ActivitySample.decoded(FeedWire.bytes(interval.getSample())),
-                            ActivitySample::then);
+                            ActivitySample::followedBy);
                 }
             }
             own.forEach((index, sample) -> {
-                samples[index] = samples[index].beside(sample);
+                samples[index] = samples[index].plusNode(sample);
                 sample.counts().forEach((slot, count) -> {
                     if (node.containsCommands(slot)) {
                         calls.get(index).merge(node.getCommandsOrThrow(slot), count, Long::sum);
@@ -89,6 +89,6 @@ public record TimeSeries(List<Point> points, long connections, List<String> miss
 
     /** The whole period as one interval. */
     public Point whole() {
-        return points.stream().reduce(Point::then).orElseThrow();
+        return points.stream().reduce(Point::followedBy).orElseThrow();
     }
 }

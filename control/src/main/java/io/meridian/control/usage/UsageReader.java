@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.CatalogException;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.GroupCalls;
 import io.meridian.control.usage.DatabaseUsage.State;
 import io.meridian.engine.Args;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /**
  * Reads the replicated usage of any number of databases from their groups' leaders. Only a database that is read
  * alone wakes, and only if it has expired keys. Thread-safe; its methods block, and throw
- * {@link CatalogException} if a group does not answer.
+ * {@link ControlException} if a group does not answer.
  */
 public final class UsageReader {
     /** How many databases one query covers. It then holds the group's shared lock for a few milliseconds. */
@@ -84,7 +84,7 @@ public final class UsageReader {
         }
     }
 
-    static CatalogException incomplete(Database database, State state) {
+    static ControlException incomplete(Database database, State state) {
         return Kind.UNAVAILABLE.error("the usage of database " + database.name() + " cannot be read while it is being "
                 + (state == State.CLOSED ? "created or deleted" : "moved") + ": try again");
     }
@@ -103,12 +103,12 @@ public final class UsageReader {
     /** Passes on each database's usage, in no particular order. The receiver must check its state. */
     void readAll(
             Collection<Database> databases, long firstDay, long lastDay, BiConsumer<Database, DatabaseUsage> receiver) {
-        for (List<Database> neighbours : databases.stream()
+        for (List<Database> ofOneGroup : databases.stream()
                 .collect(Collectors.groupingBy(this::mainGroupOf))
                 .values()) {
-            for (int from = 0; from < neighbours.size(); from += DATABASES_PER_QUERY) {
-                int to = Math.min(neighbours.size(), from + DATABASES_PER_QUERY);
-                readUntilSettled(neighbours.subList(from, to), firstDay, lastDay, receiver);
+            for (int from = 0; from < ofOneGroup.size(); from += DATABASES_PER_QUERY) {
+                int to = Math.min(ofOneGroup.size(), from + DATABASES_PER_QUERY);
+                readUntilSettled(ofOneGroup.subList(from, to), firstDay, lastDay, receiver);
             }
         }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RecordFileTest {
-    private static final History HISTORY = new History(7, 3);
+    private static final Timeline TIMELINE = new Timeline(7, 3);
 
     /** Three frames: record a, record b, and the deletion of a. */
     private static final String GOLDEN = "4d524331" + "00000011cbf0c0f90000000000000007030101016101010131"
@@ -26,18 +26,18 @@ class RecordFileTest {
     @TempDir
     private Path folder;
 
-    private final RecordCopy copy = new RecordCopy();
+    private final RecordCache copy = new RecordCache();
 
     private void write(RecordFile file, long revision, String key, @Nullable String value) {
         RecordTable.Entry entry =
                 new RecordTable.Entry(Bytes.of(key), revision, value == null ? null : Bytes.of(value));
-        RecordCopy.Update update = new RecordCopy.Update(HISTORY, revision, false, List.of(entry));
+        RecordCache.Update update = new RecordCache.Update(TIMELINE, revision, false, List.of(entry));
         copy.apply(update);
         file.write(update, copy);
     }
 
     private String loaded() {
-        RecordCopy loaded = new RecordCopy();
+        RecordCache loaded = new RecordCache();
         new RecordFile(folder).read().ifPresent(loaded::apply);
         return loaded.revision() + ":"
                 + loaded.withPrefix("").map(StoredRecord::key).collect(Collectors.joining());

@@ -4,8 +4,8 @@ package io.meridian.control.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.control.move.CleanupQueue.GroupStatus;
-import io.meridian.control.move.CleanupQueue.IdleDatabase;
 import io.meridian.control.move.CleanupQueue.Partition;
+import io.meridian.control.move.CleanupQueue.SettledDatabase;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 final class CleanupQueueTest {
     private static final Layout BEFORE = Layout.first("us/0");
     private static final Layout AFTER = BEFORE.moved(Bytes.EMPTY, "us/1");
-    private static final List<IdleDatabase> DATABASES =
-            List.of(new IdleDatabase(0, "us/0", AFTER), new IdleDatabase(1, "us/0", AFTER));
+    private static final List<SettledDatabase> DATABASES =
+            List.of(new SettledDatabase(0, "us/0", AFTER), new SettledDatabase(1, "us/0", AFTER));
 
     private final CleanupQueue leftOvers = new CleanupQueue();
 

@@ -4,7 +4,7 @@ package io.meridian.control.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.engine.database.DayTable;
 import io.meridian.engine.database.UsageByDay.Amounts;
 import java.math.BigDecimal;
@@ -51,6 +51,6 @@ class PricesTest {
         assertThatThrownBy(() -> Months.requireKept(YearMonth.of(2026, 11), today))
                 .hasMessageContaining("from 2026-12 to 2027-02");
         assertThatThrownBy(() -> Months.requireKept(YearMonth.of(2027, 3), today))
-                .isInstanceOf(CatalogException.class);
+                .isInstanceOf(ControlException.class);
     }
 }

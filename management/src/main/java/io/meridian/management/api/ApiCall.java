@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.RecordBatch;
 import io.meridian.control.catalog.RecordStore;
 import io.meridian.http.HttpException;
@@ -131,7 +131,7 @@ public final class ApiCall {
         subject = entity + " " + detail;
         try {
             store.change(batch -> audit(batch, owner, action, entity, detail));
-        } catch (CatalogException failed) {
+        } catch (ControlException failed) {
             LOG.warn("the audit log of {} may lack '{}' of {}: {}", owner, action.title(), entity, failed.getMessage());
         }
     }

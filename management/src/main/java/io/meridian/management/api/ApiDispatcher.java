@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.RecordStore;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.Handler;
@@ -112,7 +112,7 @@ public final class ApiDispatcher {
             return response.withHeaders(HEADERS).withHeaders(call.responseHeaders());
         } catch (RuntimeException failure) {
             Response error =
-                    ERRORS.render(failure instanceof CatalogException refused ? ApiErrors.of(refused) : failure);
+                    ERRORS.render(failure instanceof ControlException refused ? ApiErrors.of(refused) : failure);
             record(endpoint, presumed, request, call, error.status());
             return error;
         }

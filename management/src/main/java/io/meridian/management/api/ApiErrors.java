@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.http.HttpException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -50,7 +50,7 @@ public final class ApiErrors {
                 HttpResponseStatus.TOO_MANY_REQUESTS, message, Map.of("Retry-After", Long.toString(retrySeconds)));
     }
 
-    static HttpException of(CatalogException failure) {
+    static HttpException of(ControlException failure) {
         String message = failure.getMessage();
         return switch (failure.kind()) {
             case INVALID -> invalid(message);

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * @param body empty if it takes none
  * @param result the shape of a JSON result; empty if only {@code rawTypes} describe the result
  * @param rawTypes the content types of a result that the handler renders itself
- * @param handler may block; it throws an {@link HttpException} or a {@link CatalogException} to refuse
+ * @param handler may block; it throws an {@link HttpException} or a {@link ControlException} to refuse
  */
 public record Endpoint(
         String name,

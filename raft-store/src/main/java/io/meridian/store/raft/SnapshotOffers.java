@@ -7,7 +7,7 @@ import io.meridian.proto.SnapshotRequest;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.ReplicaFolder;
-import io.meridian.store.sleep.PeerCopies;
+import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,7 +93,7 @@ public final class SnapshotOffers {
         }
         offer.wasRead = true;
         long left = offer.header.getLength() - request.getOffset();
-        ByteBuffer data = ByteBuffer.allocate(Math.clamp(left, 0, PeerCopies.CHUNK_BYTES));
+        ByteBuffer data = ByteBuffer.allocate(Math.clamp(left, 0, SleepFileSource.CHUNK_BYTES));
         while (data.hasRemaining()) {
             if (offer.file.read(data, request.getOffset() + data.position()) < 0) {
                 throw new IOException("its file has become shorter");

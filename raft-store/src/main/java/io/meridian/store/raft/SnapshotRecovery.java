@@ -10,8 +10,8 @@ import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
-import io.meridian.store.sleep.PeerCopies;
 import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
@@ -94,7 +94,7 @@ public final class SnapshotRecovery {
 
     private void fetchFrom(String peer) {
         ManagedChannel channel =
-                context.channels().open(peer, 2 * PeerCopies.CHUNK_BYTES).orElse(null);
+                context.channels().open(peer, 2 * SleepFileSource.CHUNK_BYTES).orElse(null);
         if (channel == null) {
             return;
         }

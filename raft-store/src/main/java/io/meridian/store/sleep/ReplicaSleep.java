@@ -82,7 +82,7 @@ public final class ReplicaSleep implements Residency.Host {
     private record Expiring(long firstExpiry, long wokenNanos) {}
 
     public ReplicaSleep(
-            String group, ReplicaFolder replicaFolder, AppliedState state, SleepScheduler node, PeerCopies peers) {
+            String group, ReplicaFolder replicaFolder, AppliedState state, SleepScheduler node, SleepFileSource peers) {
         this.group = group;
         this.state = state;
         this.node = node;

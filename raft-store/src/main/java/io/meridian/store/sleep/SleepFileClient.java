@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fetches the files of sleeping databases from other nodes, where {@link SleepRepair#serve} answers. */
-public record SleepFileClient(StoreContext context, Supplier<Membership> members) implements PeerCopies {
+public record SleepFileClient(StoreContext context, Supplier<Membership> members) implements SleepFileSource {
     private static final Logger LOG = LoggerFactory.getLogger(SleepFileClient.class);
 
     /** A peer may have to write the file before it sends the first chunk. */

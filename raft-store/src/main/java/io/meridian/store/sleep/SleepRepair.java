@@ -51,14 +51,15 @@ public final class SleepRepair {
     private final ReplicaFolder replicaFolder;
     private final ReplicaSleep sleep;
     private final SleepScheduler node;
-    private final PeerCopies peers;
+    private final SleepFileSource peers;
     private final Map<Integer, Damage> damaged = new ConcurrentHashMap<>();
     private final AtomicBoolean isRepairing = new AtomicBoolean();
 
     /** @param triedNanos when a repair last failed */
     private record Damage(SleepingKeys stub, String problem, long triedNanos) {}
 
-    SleepRepair(String group, ReplicaFolder replicaFolder, ReplicaSleep sleep, SleepScheduler node, PeerCopies peers) {
+    SleepRepair(
+            String group, ReplicaFolder replicaFolder, ReplicaSleep sleep, SleepScheduler node, SleepFileSource peers) {
         this.clock = node.clock;
         this.group = group;
         this.replicaFolder = replicaFolder;
@@ -281,7 +282,7 @@ public final class SleepRepair {
                 in.skipNBytes(offset);
                 return SleepFileChunk.newBuilder()
                         .setIsFound(true)
-                        .setData(ByteString.copyFrom(in.readNBytes(PeerCopies.CHUNK_BYTES)))
+                        .setData(ByteString.copyFrom(in.readNBytes(SleepFileSource.CHUNK_BYTES)))
                         .build();
             }
         }

@@ -11,8 +11,8 @@ import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.memory.WalkBudget;
-import io.meridian.store.sleep.PeerCopies;
 import io.meridian.store.sleep.ReplicaSleep;
+import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
@@ -64,7 +64,7 @@ public final class StandaloneApplier {
     }
 
     private ReplicaSleep sleep(Path disk) throws IOException {
-        PeerCopies none = new PeerCopies() {
+        SleepFileSource none = new SleepFileSource() {
             @Override
             public List<String> nodes() {
                 return List.of();

@@ -5,7 +5,7 @@ import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.family.catalog.DatabaseStatus;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.server.testing.Await;
@@ -101,7 +101,7 @@ final class CatalogOutageIT {
                     .setState(DatabaseRecord.State.ACTIVE)
                     .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
                     .build();
-            new GroupCopies(cluster.node("ap-1").catalog().groups()).open(opened, List.of("eu/0"), new HashMap<>());
+            new GroupRecords(cluster.node("ap-1").catalog().groups()).open(opened, List.of("eu/0"), new HashMap<>());
             cluster.kill("eu-1");
             DatabaseRecord.Builder refused = Tenants.draft("refused", "eu");
             refused.getPlacementBuilder().addReadRegions("ap");
@@ -177,10 +177,11 @@ final class CatalogOutageIT {
         try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""), folder);
                 Operator operator = new Operator(cluster)) {
             Tenants tenants = new Tenants(cluster);
-            GroupCopies copies = new GroupCopies(cluster.node("ap-1").catalog().groups());
+            GroupRecords copies =
+                    new GroupRecords(cluster.node("ap-1").catalog().groups());
             Tenant tenant = tenants.create("ap-1", "nomad");
             CatalogRecoveryIT.write(tenants, "ap-1", tenant);
-            Supplier<GroupCopies.Survey> survey =
+            Supplier<GroupRecords.Responses> survey =
                     () -> copies.inspect(tenant.id(), List.of("ap/0", "eu/0"), new HashMap<>());
 
             operator.runUntilDone("ap-1", "move-database?name=" + tenant.name() + "&to=eu&run=1");

@@ -102,7 +102,7 @@ final class CatalogRecoveryIT {
             databases.rotateTokens(leaked);
         } else {
             ManagedDatabasesIT.assertFails(
-                    CatalogException.Kind.UNKNOWN,
+                    ControlException.Kind.UNKNOWN,
                     "not yet safe from the loss of region eu",
                     () -> databases.rotateTokens(leaked));
         }

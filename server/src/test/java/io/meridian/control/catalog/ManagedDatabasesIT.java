@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
@@ -48,7 +48,7 @@ final class ManagedDatabasesIT {
     static void assertFails(Kind kind, String message, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
-                        CatalogException.class,
+                        ControlException.class,
                         failed -> assertThat(failed.kind()).isEqualTo(kind))
                 .hasMessageContaining(message);
     }
@@ -87,7 +87,7 @@ final class ManagedDatabasesIT {
 
         try (Client intruder = Client.open("i", cluster.resp("us-1"), 3, tenant.name() + "/default", "backdoor")) {
             assertThat(intruder.run("PING")).isEqualTo("PONG");
-            new GroupCopies(node.groups()).open(next.build(), List.of(next.getFirstGroup()), new HashMap<>());
+            new GroupRecords(node.groups()).open(next.build(), List.of(next.getFirstGroup()), new HashMap<>());
 
             awaitDisconnected(intruder);
         }

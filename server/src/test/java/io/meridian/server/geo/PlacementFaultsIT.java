@@ -4,7 +4,7 @@ package io.meridian.server.geo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.placement.Locations.Location;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
@@ -175,7 +175,7 @@ final class PlacementFaultsIT {
             assertThat(run(cluster, "ap-1", tenant, "SET after v", "GET k")).isEqualTo("v");
             operator.runUntilDone("ap-1", "fail-over?from=us&to=ap&run=1&accept-loss");
             assertThatThrownBy(() -> new Tenants(cluster).on("ap-1").delete(lost.uuid()))
-                    .isInstanceOf(CatalogException.class);
+                    .isInstanceOf(ControlException.class);
             operator.runUntilDone("ap-1", "remove-region?run=2&name=us");
 
             placements.awaitNoTraceOf(lost);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.testing;
 
-import io.meridian.control.catalog.CatalogException;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.DatabaseRecord;
@@ -84,7 +84,7 @@ public record Tenants(LocalCluster cluster) {
                 created.set(Optional.of(Tenant.of(
                         isShown ? issued : on(node).rotateTokens(issued.record().getUuid()))));
                 return true;
-            } catch (CatalogException failed) {
+            } catch (ControlException failed) {
                 if (!Set.of(Kind.UNAVAILABLE, Kind.UNKNOWN, Kind.NEEDS_UPGRADE).contains(failed.kind())) {
                     throw failed;
                 }

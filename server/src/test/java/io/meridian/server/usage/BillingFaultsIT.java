@@ -4,7 +4,7 @@ package io.meridian.server.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.usage.ActivityRecorder;
 import io.meridian.control.usage.ClusterStatistics.Statistics;
 import io.meridian.control.usage.DatabaseUsage;
@@ -65,7 +65,7 @@ final class BillingFaultsIT {
                         .of(month, owner::equals)
                         .lines());
                 return true;
-            } catch (CatalogException failed) {
+            } catch (ControlException failed) {
                 failure.replace(0, failure.length(), failed.getMessage());
                 return false;
             }
@@ -184,7 +184,7 @@ final class BillingFaultsIT {
 
             cluster.kill("eu-1");
             assertThatThrownBy(() -> usage(cluster, "us-1").statements().of(month, _ -> true))
-                    .isInstanceOf(CatalogException.class)
+                    .isInstanceOf(ControlException.class)
                     .hasMessageContaining("eu/0");
             Statistics degraded = usage(cluster, "us-1").statistics().of(database, Period.WEEK);
             assertThat(degraded.series().missingNodes()).containsExactly("eu-1");

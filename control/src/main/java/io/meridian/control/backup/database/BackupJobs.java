@@ -2,7 +2,7 @@
 package io.meridian.control.backup.database;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.doctor.Finding;
@@ -295,7 +295,7 @@ final class BackupJobs implements AutoCloseable {
             if (failure.isPermanent() || failures >= ATTEMPTS_MAX) {
                 job.giveUp().accept(failure.getMessage());
             }
-        } catch (CatalogException | JobException unavailable) {
+        } catch (ControlException | JobException unavailable) {
             LOG.debug("the failure of {} cannot be recorded yet: {}", job.name(), unavailable.getMessage());
         }
     }

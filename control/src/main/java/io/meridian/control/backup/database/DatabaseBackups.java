@@ -3,8 +3,8 @@ package io.meridian.control.backup.database;
 
 import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.backup.Targets;
-import io.meridian.control.catalog.CatalogException;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.GroupCalls;
 import io.meridian.control.catalog.ManagedDatabases;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Lists, creates, restores and deletes the backups of managed databases, on any node (docs/database-backups.md).
  *
  * <p>A request only changes the database's record; the leaders of its groups do the work. Nobody's rights are checked
- * here. Thread-safe; methods that change something block, and throw {@link CatalogException}.
+ * here. Thread-safe; methods that change something block, and throw {@link ControlException}.
  */
 public final class DatabaseBackups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseBackups.class);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
-import io.meridian.control.catalog.CatalogException;
+import io.meridian.control.catalog.ControlException;
 import io.meridian.engine.CommandException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class JobException extends RuntimeException {
     static JobException of(Throwable failure) {
         return switch (failure) {
             case JobException known -> known;
-            case CatalogException unavailable -> retryable(unavailable.getMessage());
+            case ControlException unavailable -> retryable(unavailable.getMessage());
             case CommandException refused -> retryable(refused.reply().line());
             // The way in which a walk over a database gives up.
             case IllegalStateException aborted -> retryable(String.valueOf(aborted.getMessage()), aborted);

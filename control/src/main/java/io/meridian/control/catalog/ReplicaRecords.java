@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * What this node's replicas know better than its copy of the records: that copy is stale if the node was down while the
  * metadata group last had a leader, and incomplete right after a failover or a restore. Thread-safe.
  */
-final class LocalCopies implements AutoCloseable {
+final class ReplicaRecords implements AutoCloseable {
     /** Each scan visits all of a group's copies, so the changes of this long share one. */
     private static final Duration SCAN_DELAY = Duration.ofMillis(200);
 
@@ -56,7 +56,7 @@ final class LocalCopies implements AutoCloseable {
     }
 
     /** @param listener receives the ids about which the replicas may have something new to say */
-    LocalCopies(GroupCalls groups, DatabaseRecords records, Consumer<Set<Integer>> listener) {
+    ReplicaRecords(GroupCalls groups, DatabaseRecords records, Consumer<Set<Integer>> listener) {
         this.groups = groups;
         this.records = records;
         this.listener = listener;

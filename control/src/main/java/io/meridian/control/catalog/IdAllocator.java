@@ -2,7 +2,7 @@
 package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.CatalogException.Kind;
+import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * Hands out the ids of created databases, each of them once. A node reserves a few at a time, so that creations through
  * different nodes rarely conflict. Thread-safe.
  */
-final class DatabaseIds {
-    private static final Logger LOG = LoggerFactory.getLogger(DatabaseIds.class);
+final class IdAllocator {
+    private static final Logger LOG = LoggerFactory.getLogger(IdAllocator.class);
 
-    /** Holds {@code history next:varint}: the lowest id that no node has reserved, and who says so. */
+    /** Holds {@code timeline next:varint}: the lowest id that no node has reserved, and who says so. */
     private static final String KEY = "catalog/next-id";
 
     private static final int FIRST = OpenDatabases.SYSTEM_ID + 1;
@@ -36,33 +36,33 @@ final class DatabaseIds {
 
     private final GroupCalls groups;
     private final RecordStore store;
-    private final GroupCopies copies;
+    private final GroupRecords copies;
 
     // Guarded by the monitor.
-    private Block block = new Block(History.NONE, 0, 0);
+    private Block block = new Block(Timeline.NONE, 0, 0);
 
-    private record Block(History history, int next, int end) {}
+    private record Block(Timeline timeline, int next, int end) {}
 
-    DatabaseIds(GroupCalls groups, RecordStore store, GroupCopies copies) {
+    IdAllocator(GroupCalls groups, RecordStore store, GroupRecords copies) {
         this.groups = groups;
         this.store = store;
         this.copies = copies;
     }
 
-    /** Returns an unused id; the caller has just synced the store. Blocks, and throws {@link CatalogException}. */
+    /** Returns an unused id; the caller has just synced the store. Blocks, and throws {@link ControlException}. */
     synchronized int next() {
-        if (block.next == block.end || !block.history.equals(store.history())) {
+        if (block.next == block.end || !block.timeline.equals(store.timeline())) {
             block = store.computeAfterSync(this::reserve);
         }
         int id = block.next;
-        block = new Block(block.history, id + 1, block.end);
+        block = new Block(block.timeline, id + 1, block.end);
         return id;
     }
 
     private Block reserve(RecordBatch batch) {
-        History now = store.history();
+        Timeline now = store.timeline();
         Optional<ByteReader> stored = batch.get(KEY).map(value -> new ByteReader(Bytes.of(value.toByteArray())));
-        History then = stored.map(History::readFrom).orElse(new History(now.incarnation(), 0));
+        Timeline then = stored.map(Timeline::readFrom).orElse(new Timeline(now.incarnation(), 0));
         long next = stored.map(ByteReader::varint).orElse((long) FIRST);
         if (stored.isEmpty() || !then.equals(now)) {
             next = afterAllInGroups(next) + (long) GAP * lossesBetween(then, now);
@@ -88,9 +88,9 @@ final class DatabaseIds {
                         || groups.route(group)
                                 .filter(route -> route.view().hasState())
                                 .isPresent());
-        Map<String, CatalogException> down = new TreeMap<>();
+        Map<String, ControlException> down = new TreeMap<>();
         long next = id;
-        for (GroupCopies.Listed listed : copies.list(
+        for (GroupRecords.Listed listed : copies.list(
                         all.stream().filter(groups::hasLevel).toList(), down)
                 .values()) {
             next = Math.max(next, listed.databases().highestId() + 1L);
@@ -103,7 +103,7 @@ final class DatabaseIds {
     }
 
     /** Counts each failover, because a later one may have lost the gap that an earlier one made. */
-    private long lossesBetween(History then, History now) {
+    private long lossesBetween(Timeline then, Timeline now) {
         if (then.equals(now)) {
             return 0;
         }

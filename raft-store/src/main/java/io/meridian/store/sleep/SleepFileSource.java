@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The group's other replicas, as sources of the files of sleeping databases. */
-public interface PeerCopies {
+public interface SleepFileSource {
     /** The size of every chunk of a file but the last. */
     int CHUNK_BYTES = 2 << 20;
 

@@ -11,16 +11,16 @@ import io.meridian.router.route.GroupRoute;
  * One line of a group's log. A failover or a restore starts another, which may lack the end of this one and reuses its
  * indexes and revisions.
  */
-record History(long incarnation, long epoch) {
-    /** The history of a node that has fetched nothing yet. */
-    static final History NONE = new History(0, 0);
+record Timeline(long incarnation, long epoch) {
+    /** The timeline of a node that has fetched nothing yet. */
+    static final Timeline NONE = new Timeline(0, 0);
 
-    static History of(Layout.Fence entry) {
-        return new History(entry.incarnation(), entry.epoch());
+    static Timeline of(Layout.Fence entry) {
+        return new Timeline(entry.incarnation(), entry.epoch());
     }
 
-    static History of(GroupRoute route) {
-        return new History(route.view().incarnation(), route.epoch());
+    static Timeline of(GroupRoute route) {
+        return new Timeline(route.view().incarnation(), route.epoch());
     }
 
     void writeTo(ByteWriter out) {
@@ -28,8 +28,8 @@ record History(long incarnation, long epoch) {
         out.varint(epoch);
     }
 
-    static History readFrom(ByteReader in) {
-        return new History(in.i64(), in.varint());
+    static Timeline readFrom(ByteReader in) {
+        return new Timeline(in.i64(), in.varint());
     }
 
     ByteString encoded() {

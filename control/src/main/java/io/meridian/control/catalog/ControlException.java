@@ -4,7 +4,7 @@ package io.meridian.control.catalog;
 import java.util.Objects;
 
 /** A refused or failed request to the catalog. Its message is fit for the caller, and contains no secret. */
-public final class CatalogException extends RuntimeException {
+public final class ControlException extends RuntimeException {
     private final Kind kind;
 
     /** Why a request failed. It has had no effect, unless the kind is {@link #UNKNOWN}. */
@@ -21,12 +21,12 @@ public final class CatalogException extends RuntimeException {
         /** The request may have taken effect, or may still. */
         UNKNOWN;
 
-        public CatalogException error(String message) {
-            return new CatalogException(this, message);
+        public ControlException error(String message) {
+            return new ControlException(this, message);
         }
     }
 
-    public CatalogException(Kind kind, String message) {
+    public ControlException(Kind kind, String message) {
         super(message);
         this.kind = kind;
     }
@@ -41,7 +41,7 @@ public final class CatalogException extends RuntimeException {
     }
 
     /** Restores the thread's interrupt flag, and returns the error for the caller. */
-    static CatalogException interrupted(Kind kind) {
+    static ControlException interrupted(Kind kind) {
         Thread.currentThread().interrupt();
         return kind.error("the node is stopping");
     }

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's copy of all records, in memory. One thread at a time changes it; reads take no lock. */
-final class RecordCopy {
-    private static final Logger LOG = LoggerFactory.getLogger(RecordCopy.class);
+final class RecordCache {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordCache.class);
 
     private final ConcurrentNavigableMap<String, StoredRecord> records = new ConcurrentSkipListMap<>();
     // Guarded by the monitor.
     private final List<Consumer<List<RecordStore.Change>>> listeners = new ArrayList<>();
-    private volatile History history = History.NONE;
+    private volatile Timeline timeline = Timeline.NONE;
     // These two change only after the listeners have run.
-    private volatile History publishedHistory = History.NONE;
+    private volatile Timeline publishedTimeline = Timeline.NONE;
     private volatile long revision;
     private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
 
@@ -35,7 +35,7 @@ final class RecordCopy {
      *
      * @param isComplete whether the entries replace all records
      */
-    record Update(History history, long revision, boolean isComplete, List<RecordTable.Entry> entries) {}
+    record Update(Timeline timeline, long revision, boolean isComplete, List<RecordTable.Entry> entries) {}
 
     Optional<StoredRecord> get(String key) {
         return Optional.ofNullable(records.get(key));
@@ -46,13 +46,13 @@ final class RecordCopy {
                 .takeWhile(record -> record.key().startsWith(prefix));
     }
 
-    History history() {
-        return history;
+    Timeline timeline() {
+        return timeline;
     }
 
-    /** The history of the last update that all listeners have seen. */
-    History publishedHistory() {
-        return publishedHistory;
+    /** The timeline of the last update that all listeners have seen. */
+    Timeline publishedTimeline() {
+        return publishedTimeline;
     }
 
     long revision() {
@@ -94,9 +94,9 @@ final class RecordCopy {
                 changes.add(new RecordStore.Change(key, before, after));
             }
         });
-        history = update.history();
+        timeline = update.timeline();
         listeners.forEach(listener -> notify(listener, changes));
-        publishedHistory = update.history();
+        publishedTimeline = update.timeline();
         revision = update.revision();
         CompletableFuture<Boolean> waiting = nextUpdate;
         nextUpdate = new CompletableFuture<>();
@@ -119,6 +119,6 @@ final class RecordCopy {
                         record.revision(),
                         Bytes.of(record.value().toByteArray())))
                 .toList();
-        return new Update(history, revision, true, entries);
+        return new Update(timeline, revision, true, entries);
     }
 }

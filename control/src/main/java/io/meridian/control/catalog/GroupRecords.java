@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads, updates and drops the copies that groups have of databases' records. Thread-safe; its methods block. */
-final class GroupCopies {
+final class GroupRecords {
     /** A group whose leader has been silent for this long is not asked for a listing. */
     private static final long SILENT_MILLIS = 10_000;
 
@@ -41,10 +41,10 @@ final class GroupCopies {
      * @param entries the log entry of each answer
      * @param failures the groups that did not answer
      */
-    record Survey(
+    record Responses(
             Map<String, DatabaseStatus> statuses,
             Map<String, Layout.Fence> entries,
-            Map<String, CatalogException> failures) {
+            Map<String, ControlException> failures) {
         boolean isComplete() {
             return failures.isEmpty();
         }
@@ -61,16 +61,16 @@ final class GroupCopies {
             return copies;
         }
 
-        /** Why the survey is incomplete. */
+        /** Why some groups did not answer. */
         String reason() {
-            return failures.values().stream().map(CatalogException::getMessage).collect(Collectors.joining("; "));
+            return failures.values().stream().map(ControlException::getMessage).collect(Collectors.joining("; "));
         }
     }
 
-    /** The managed databases of one group, in one history of it. */
-    record Listed(History history, DatabaseListing databases) {}
+    /** The managed databases of one group, in one timeline of it. */
+    record Listed(Timeline timeline, DatabaseListing databases) {}
 
-    GroupCopies(GroupCalls groups) {
+    GroupRecords(GroupCalls groups) {
         this.groups = groups;
     }
 
@@ -97,21 +97,21 @@ final class GroupCopies {
      *
      * @param down the groups that are not asked, because they have just failed; this method adds to them
      */
-    Survey inspect(int id, Collection<String> first, Map<String, CatalogException> down) {
+    Responses inspect(int id, Collection<String> first, Map<String, ControlException> down) {
         Args line = CatalogCommands.statusLine(id);
-        return walk(first, down, group -> groups.read(group, OpenDatabases.SYSTEM_ID, line), GroupCopies::successors);
+        return walk(first, down, group -> groups.read(group, OpenDatabases.SYSTEM_ID, line), GroupRecords::successors);
     }
 
     /** Opens a database or updates its copy, in these groups and those to which they have passed keys. */
-    Survey open(DatabaseRecord record, Collection<String> first, Map<String, CatalogException> down) {
+    Responses open(DatabaseRecord record, Collection<String> first, Map<String, ControlException> down) {
         Args line = CatalogCommands.openLine(record.getId(), RecordRules.copyOf(record));
-        return walk(first, down, group -> write(group, line), GroupCopies::successors);
+        return walk(first, down, group -> write(group, line), GroupRecords::successors);
     }
 
     /** Drops a database in these groups, and in all that took part in their moves and so may retain old keys. */
-    Survey drop(int id, Collection<String> first, Map<String, CatalogException> down) {
+    Responses drop(int id, Collection<String> first, Map<String, ControlException> down) {
         Args line = CatalogCommands.dropLine(id);
-        return walk(first, down, group -> write(group, line), GroupCopies::relatives);
+        return walk(first, down, group -> write(group, line), GroupRecords::relatives);
     }
 
     private InternalProposer.Result write(String group, Args line) {
@@ -129,35 +129,35 @@ final class GroupCopies {
                         layout.groups().stream(), layout.fences().stream().map(Layout.Fence::group)));
     }
 
-    private Survey walk(
+    private Responses walk(
             Collection<String> first,
-            Map<String, CatalogException> down,
+            Map<String, ControlException> down,
             Function<String, InternalProposer.Result> call,
             Function<KeyOwnership, Stream<String>> next) {
-        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        Responses responses = new Responses(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         Set<String> seen = new HashSet<>();
         Queue<String> left = new ArrayDeque<>(first);
         for (String group = left.poll(); group != null; group = left.poll()) {
             if (!seen.add(group) || !groups.exists(group)) {
                 continue;
             }
-            CatalogException known = down.get(group);
+            ControlException known = down.get(group);
             if (known != null) {
-                survey.failures().put(group, known);
+                responses.failures().put(group, known);
                 continue;
             }
             try {
                 InternalProposer.Result answer = call.apply(group);
                 DatabaseStatus status = DatabaseStatus.decoded(GroupCalls.bulkOf(answer));
-                survey.entries().put(group, answer.entry());
-                survey.statuses().put(group, status);
+                responses.entries().put(group, answer.entry());
+                responses.statuses().put(group, status);
                 Stream.ofNullable(status.ownership()).flatMap(next).forEach(left::add);
-            } catch (CatalogException failed) {
-                survey.failures().put(group, failed);
+            } catch (ControlException failed) {
+                responses.failures().put(group, failed);
                 down.put(group, failed);
             }
         }
-        return survey;
+        return responses;
     }
 
     /**
@@ -165,19 +165,19 @@ final class GroupCopies {
      *
      * @param down receives the groups that do not answer, which the result lacks
      */
-    Map<String, Listed> list(Collection<String> names, Map<String, CatalogException> down) {
+    Map<String, Listed> list(Collection<String> names, Map<String, ControlException> down) {
         Map<String, Future<Listed>> calls = new TreeMap<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             names.forEach(group -> calls.put(group, threads.submit(() -> list(group))));
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw CatalogException.interrupted(CatalogException.Kind.UNAVAILABLE);
+            throw ControlException.interrupted(ControlException.Kind.UNAVAILABLE);
         }
         Map<String, Listed> listed = new TreeMap<>();
         calls.forEach((group, call) -> {
             if (call.state() == Future.State.SUCCESS) {
                 listed.put(group, call.resultNow());
-            } else if (call.exceptionNow() instanceof CatalogException failed) {
+            } else if (call.exceptionNow() instanceof ControlException failed) {
                 down.put(group, failed);
             } else {
                 throw new IllegalStateException("group " + group + " cannot be listed", call.exceptionNow());
@@ -190,14 +190,14 @@ final class GroupCopies {
         if (groups.route(group)
                 .filter(route -> route.view().leaderSilenceMillis() > SILENT_MILLIS)
                 .isPresent()) {
-            throw CatalogException.Kind.UNAVAILABLE.error("the leader of group " + group + " is silent");
+            throw ControlException.Kind.UNAVAILABLE.error("the leader of group " + group + " is silent");
         }
         DatabaseListing listing = new DatabaseListing();
         InternalProposer.Result page = groups.read(group, OpenDatabases.SYSTEM_ID, listing.nextLine());
-        History history = History.of(page.entry());
+        Timeline timeline = Timeline.of(page.entry());
         while (listing.add(GroupCalls.bulkOf(page))) {
             page = groups.read(group, OpenDatabases.SYSTEM_ID, listing.nextLine());
         }
-        return new Listed(history, listing);
+        return new Listed(timeline, listing);
     }
 }
