@@ -9,10 +9,10 @@ import java.util.Optional;
  * How much time a database's commands may take.
  *
  * @param scriptSteps how many steps one script may run; empty for the default
- * @param creditMillisPerMinute how much of a node's time its slow commands may take; 0 for no limit, and empty for the
+ * @param timePerMinuteMillis how much of a node's time its slow commands may take; 0 for no limit, and empty for the
  * default
  */
-public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> creditMillisPerMinute) {
+public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> timePerMinuteMillis) {
     public static final TimeLimits NONE = new TimeLimits(Optional.empty(), Optional.empty());
 
     /** Upstash's allowance. */
@@ -20,12 +20,12 @@ public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> creditMillis
 
     /** The credit of the database with this id in milliseconds per minute; 0 for no limit. */
     public long creditMillisOf(int database) {
-        return creditMillisPerMinute.orElse(DatabaseIds.isCreated(database) ? CREATED_CREDIT_MILLIS : 0L);
+        return timePerMinuteMillis.orElse(DatabaseIds.isCreated(database) ? CREATED_CREDIT_MILLIS : 0L);
     }
 
     static TimeLimits of(LimitsRecord limits) {
         return new TimeLimits(
                 Database.ifSet(limits.hasScriptSteps(), limits.getScriptSteps()),
-                Database.ifSet(limits.hasCreditMillisPerMinute(), limits.getCreditMillisPerMinute()));
+                Database.ifSet(limits.hasTimePerMinuteMillis(), limits.getTimePerMinuteMillis()));
     }
 }

@@ -207,7 +207,7 @@ final class DatabaseApiIT {
 
         alice.send("PATCH", path, "{'database_name':'Large','limits':{'connections':6}}")
                 .fails(403, "exceeds the database's plan");
-        alice.send("PATCH", path, "{'limits':{'credit_millis_per_minute':0}}").fails(403, "exceeds");
+        alice.send("PATCH", path, "{'limits':{'time_per_minute_millis':0}}").fails(403, "exceeds");
         assertThat(alice.get(path).ok().get("database_name").asText()).isEqualTo("Small");
         root.send("PATCH", path, "{'limits':{'connections':50}}").ok();
         assertThat(alice.send("PATCH", path, "{'limits':{'connections':40}}")

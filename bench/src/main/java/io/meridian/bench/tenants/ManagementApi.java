@@ -24,7 +24,7 @@ final class ManagementApi implements AutoCloseable {
 
     /** The nodes' setting {@code management}. */
     static final String SETTING = "{token-key: token-key-of-the-tenants-benchmark, accounts: {bench: {key: " + KEY
-            + "}}, max-databases: " + DATABASES_MAX + ", per-owner: {databases: " + DATABASES_MAX + "}}";
+            + "}}, databases-max: " + DATABASES_MAX + ", per-owner: {databases: " + DATABASES_MAX + "}}";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Pattern ID = Pattern.compile("\"database_id\":\\s*\"([^\"]+)\"");

@@ -60,7 +60,7 @@ final class ConfiguredRecords {
         database.quota().requestBytes().ifPresent(limits::setRequestBytes);
         database.quota().replyBytes().ifPresent(limits::setReplyBytes);
         database.time().scriptSteps().ifPresent(limits::setScriptSteps);
-        database.time().creditMillisPerMinute().ifPresent(limits::setCreditMillisPerMinute);
+        database.time().timePerMinuteMillis().ifPresent(limits::setTimePerMinuteMillis);
         database.sleepAfter().map(Duration::toMillis).ifPresent(limits::setSleepAfterMillis);
         EvictionPolicy policy = database.maxMemoryPolicy().orElse(nodePolicy);
         return DatabaseRecord.newBuilder()

@@ -139,7 +139,7 @@ final class Creations {
 
     private ControlException limitReached() {
         return Kind.CONFLICT.error("the cluster has reached its limit of " + databasesMax
-                + " managed databases: delete some, or raise management.max-databases");
+                + " managed databases: delete some, or raise management.databases-max");
     }
 
     /**

@@ -91,7 +91,7 @@ final class RecordRules {
         if (limits.getScriptSteps() > ScriptBudget.SCRIPT_STEPS_MAX) {
             throw Kind.INVALID.error("the limit for script steps must be at most " + ScriptBudget.SCRIPT_STEPS_MAX);
         }
-        requireAtLeast(0, "time per minute", true, limits.getCreditMillisPerMinute());
+        requireAtLeast(0, "time per minute", true, limits.getTimePerMinuteMillis());
         requireAtLeast(0, "idle time", true, limits.getSleepAfterMillis());
     }
 

@@ -16,7 +16,7 @@ public record DatabaseLimits(
         @Doc("How many steps one script may run.") @Nullable Long scriptSteps,
 
         @Doc("How much of a node's time slow commands may take; 0 for no limit.") @Nullable
-        Long creditMillisPerMinute,
+        Long timePerMinuteMillis,
 
         @Doc("The idle time after which it leaves memory; 0 for never.") @Nullable
         Long sleepAfterMillis) {
@@ -29,7 +29,7 @@ public record DatabaseLimits(
                 Limit.REQUEST_BYTES.of(limits),
                 Limit.REPLY_BYTES.of(limits),
                 Limit.SCRIPT_STEPS.of(limits),
-                Limit.CREDIT_MILLIS_PER_MINUTE.of(limits),
+                Limit.TIME_PER_MINUTE_MILLIS.of(limits),
                 Limit.SLEEP_AFTER_MILLIS.of(limits));
     }
 
@@ -42,7 +42,7 @@ public record DatabaseLimits(
             case REQUEST_BYTES -> requestBytes;
             case REPLY_BYTES -> replyBytes;
             case SCRIPT_STEPS -> scriptSteps;
-            case CREDIT_MILLIS_PER_MINUTE -> creditMillisPerMinute;
+            case TIME_PER_MINUTE_MILLIS -> timePerMinuteMillis;
             case SLEEP_AFTER_MILLIS -> sleepAfterMillis;
         };
     }

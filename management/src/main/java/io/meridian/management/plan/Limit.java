@@ -14,7 +14,7 @@ public enum Limit {
     REQUEST_BYTES(1L << 10, 70L << 20),
     REPLY_BYTES(1L << 10, 70L << 20),
     SCRIPT_STEPS(10_000, 100_000_000),
-    CREDIT_MILLIS_PER_MINUTE(1, 60_000),
+    TIME_PER_MINUTE_MILLIS(1, 60_000),
     SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L);
 
     private final long min;
@@ -31,7 +31,7 @@ public enum Limit {
     }
 
     private boolean isUnlimitedAtZero() {
-        return this == CREDIT_MILLIS_PER_MINUTE || this == SLEEP_AFTER_MILLIS;
+        return this == TIME_PER_MINUTE_MILLIS || this == SLEEP_AFTER_MILLIS;
     }
 
     public boolean accepts(long value) {
@@ -59,8 +59,7 @@ public enum Limit {
             case REQUEST_BYTES -> ifSet(limits.hasRequestBytes(), limits.getRequestBytes());
             case REPLY_BYTES -> ifSet(limits.hasReplyBytes(), limits.getReplyBytes());
             case SCRIPT_STEPS -> ifSet(limits.hasScriptSteps(), limits.getScriptSteps());
-            case CREDIT_MILLIS_PER_MINUTE ->
-                ifSet(limits.hasCreditMillisPerMinute(), limits.getCreditMillisPerMinute());
+            case TIME_PER_MINUTE_MILLIS -> ifSet(limits.hasTimePerMinuteMillis(), limits.getTimePerMinuteMillis());
             case SLEEP_AFTER_MILLIS -> ifSet(limits.hasSleepAfterMillis(), limits.getSleepAfterMillis());
         };
     }
@@ -79,7 +78,7 @@ public enum Limit {
             case REQUEST_BYTES -> limits.setRequestBytes(value);
             case REPLY_BYTES -> limits.setReplyBytes(value);
             case SCRIPT_STEPS -> limits.setScriptSteps(value);
-            case CREDIT_MILLIS_PER_MINUTE -> limits.setCreditMillisPerMinute(value);
+            case TIME_PER_MINUTE_MILLIS -> limits.setTimePerMinuteMillis(value);
             case SLEEP_AFTER_MILLIS -> limits.setSleepAfterMillis(value);
         }
     }

@@ -42,6 +42,6 @@ public record Plan(String name, LimitsRecord limits, boolean isOffered) {
                 .setMemoryBytes(GIB)
                 .setConnections(1_000)
                 .setScriptSteps(10_000_000)
-                .setCreditMillisPerMinute(10_000);
+                .setTimePerMinuteMillis(10_000);
     }
 }

@@ -138,7 +138,7 @@ public final class DatabaseViews {
                 0,
                 0,
                 0,
-                TimeUnit.MILLISECONDS.toNanos(limits.getCreditMillisPerMinute()),
+                TimeUnit.MILLISECONDS.toNanos(limits.getTimePerMinuteMillis()),
                 TimeUnit.MILLISECONDS.toNanos(limits.getSleepAfterMillis()),
                 Echoed.flag(record, Echoed.TLS, at.isRespTls()),
                 !policy.isEmpty(),

@@ -43,7 +43,7 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax, 
             SettingType.PATH,
             "A file that holds that key on one line. A relative path is resolved against the configuration file's folder.");
     static final Setting<Integer> DATABASES_MAX = Setting.withDefault(
-            "management.max-databases",
+            "management.databases-max",
             SettingType.count(0, 50_000),
             "20000",
             "This node creates no database once the cluster has this many managed ones.");

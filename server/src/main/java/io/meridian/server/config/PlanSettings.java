@@ -66,7 +66,7 @@ public final class PlanSettings {
                     SettingType.longCount(10_000, 100_000_000),
                     "How many steps one of its scripts may run."),
             row(
-                    Limit.CREDIT_MILLIS_PER_MINUTE,
+                    Limit.TIME_PER_MINUTE_MILLIS,
                     "time-per-minute",
                     millisOrZero("1ms", "60s"),
                     "How much of a node's time its slow commands may take each minute; `0s` for no limit."),

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  * Prometheus would take that for a reset; those figures are gauges over the last minute.
  */
 final class TenantExposition {
-    private static final String PREFIX = "meridian_db_";
+    private static final String PREFIX = "meridian_tenant_";
     private static final List<Double> QUANTILES = List.of(0.5, 0.9, 0.99, 0.999);
 
     private final Labels labels;

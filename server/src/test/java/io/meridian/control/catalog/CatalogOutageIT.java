@@ -230,7 +230,7 @@ final class CatalogOutageIT {
 
     @Test
     void concurrentCreationsKeepTheLimit() throws Exception {
-        ClusterPlan plan = ClusterPlan.oneRegion(1).with("management: {max-databases: 3}");
+        ClusterPlan plan = ClusterPlan.oneRegion(1).with("management: {databases-max: 3}");
         try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
             Tenants tenants = new Tenants(cluster);
             tenants.create("us-1", "first");
@@ -250,14 +250,14 @@ final class CatalogOutageIT {
             assertThat(databases.list(Tenants.OWNER)).hasSize(3);
             assertThat(creations.stream().filter(creation -> creation.state() == Future.State.FAILED))
                     .hasSize(racers - 2)
-                    .allSatisfy(failed -> assertThat(failed.exceptionNow()).hasMessageContaining("max-databases"));
+                    .allSatisfy(failed -> assertThat(failed.exceptionNow()).hasMessageContaining("databases-max"));
         }
     }
 
     @Test
     void aClusterBelowTheLevelSaysWhatToUpgradeAndTheLimitIsKept() throws Exception {
         try (LocalCluster cluster =
-                LocalCluster.start(PLAN.with("management: {max-databases: 1}"), folder, List.of())) {
+                LocalCluster.start(PLAN.with("management: {databases-max: 1}"), folder, List.of())) {
             cluster.editConfiguration("eu-1", yaml -> yaml + "raft: {level-max: 2}\n");
             cluster.start("ap-1");
             cluster.ensureRunning("eu-1");
@@ -277,7 +277,7 @@ final class CatalogOutageIT {
             tenants.create("ap-1", "first");
             assertFails(
                     Kind.CONFLICT,
-                    "management.max-databases",
+                    "management.databases-max",
                     () -> tenants.on("eu-1").create(draft, ""));
         }
     }

@@ -38,7 +38,7 @@ final class CatalogSettingsTest {
 
         assertThat(load("token-key-file: key")).isEqualTo(load("token-key: " + KEY));
         assertThat(load("token-key-file: key").tokenKey()).isPresent();
-        assertThat(load("max-databases: 5"))
+        assertThat(load("databases-max: 5"))
                 .isEqualTo(new CatalogSettings(Optional.empty(), 5, Duration.ofMinutes(15)));
         assertThatThrownBy(() -> load("token-key-file: key, token-key: " + KEY)).hasMessageContaining("conflicts");
         assertThatThrownBy(() -> load("token-key-file: missing")).hasMessageContaining("cannot be read");

@@ -83,7 +83,7 @@ final class IsolationIT {
     void aDatabaseInDebtWaitsAtTheSendingNodeWhileItsNeighbourWrites() {
         Tenant noisy = tenants.create(LEADER, "noisy");
         Tenant neighbour = tenants.create(LEADER, "neighbour");
-        limit(noisy, limits -> limits.setCreditMillisPerMinute(1));
+        limit(noisy, limits -> limits.setTimePerMinuteMillis(1));
         try (Client far = tenants.client(REMOTE, noisy);
                 Client near = tenants.client(LEADER, noisy);
                 Client other = tenants.client(REMOTE, neighbour)) {
@@ -100,7 +100,7 @@ final class IsolationIT {
             assertThat(other.run("EVAL \"return redis.call('INCR', 'n')\" 0")).isEqualTo("1");
             assertThat(near.run("GET k")).isEqualTo("(nil)");
 
-            limit(noisy, limits -> limits.setCreditMillisPerMinute(0));
+            limit(noisy, limits -> limits.setTimePerMinuteMillis(0));
 
             // It is refused only if the machine took longer than the request timeout to get here.
             assertThat(waiting.join()).matches("OK|-BUSY .*");
@@ -111,7 +111,7 @@ final class IsolationIT {
     @Test
     void keysReturnsEachLastingKeyOnceWhileOthersComeAndGo() {
         Tenant tenant = tenants.create(LEADER, "sliced");
-        limit(tenant, limits -> limits.setCreditMillisPerMinute(0));
+        limit(tenant, limits -> limits.setTimePerMinuteMillis(0));
         List<String> lasting = IntStream.range(0, 10_000).mapToObj(i -> "k" + i).toList();
         try (Client reader = tenants.client(LEADER, tenant);
                 Client writer = tenants.client(LEADER, tenant)) {

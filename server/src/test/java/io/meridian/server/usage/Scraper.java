@@ -27,7 +27,7 @@ record Scraper(LocalCluster cluster) {
     /** The value of the series with this name, without its prefix, and these further labels. */
     static double valueOf(String page, String name, String... labels) {
         return page.lines()
-                .filter(line -> line.startsWith("meridian_db_" + name + "{")
+                .filter(line -> line.startsWith("meridian_tenant_" + name + "{")
                         && Stream.of(labels).allMatch(line::contains))
                 .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .findFirst()
