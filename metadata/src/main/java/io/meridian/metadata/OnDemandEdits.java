@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.GroupRecord;
 import io.meridian.proto.LayoutRecord;

@@ -2,9 +2,9 @@
 package io.meridian.store;
 
 import io.grpc.BindableService;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.PeriodicTask;

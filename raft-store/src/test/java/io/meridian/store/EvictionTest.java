@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.family.AllCommands;

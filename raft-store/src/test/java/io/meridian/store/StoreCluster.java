@@ -3,8 +3,8 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.Lineage;

@@ -4,8 +4,8 @@ package io.meridian.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.store.common.Membership;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.GroupView;

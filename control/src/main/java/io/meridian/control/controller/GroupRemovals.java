@@ -2,7 +2,7 @@
 package io.meridian.control.controller;
 
 import io.meridian.control.operation.Outcome;
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.Rights;

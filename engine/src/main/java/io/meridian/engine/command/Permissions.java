@@ -3,6 +3,7 @@ package io.meridian.engine.command;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
 import io.meridian.engine.acl.KeyRules;
 import io.meridian.engine.acl.Rights;

@@ -3,6 +3,7 @@ package io.meridian.engine.command;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.notify.KeyEvent;
 import java.util.Collections;
 import java.util.EnumSet;

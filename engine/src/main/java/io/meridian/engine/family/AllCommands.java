@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.family.acl.AclCommands;
 import io.meridian.engine.family.acl.SignatureCommands;
 import io.meridian.engine.family.bitmap.BitmapCommands;

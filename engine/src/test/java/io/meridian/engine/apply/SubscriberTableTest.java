@@ -4,9 +4,9 @@ package io.meridian.engine.apply;
 import static io.meridian.engine.apply.Entries.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Execution;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.family.AllCommands;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.pubsub;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.pubsub.SubscriberCommands;
 import io.meridian.engine.pubsub.SubscriberTable.Liveness;

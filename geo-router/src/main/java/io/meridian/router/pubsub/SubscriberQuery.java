@@ -3,9 +3,9 @@ package io.meridian.router.pubsub;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.NodeContext;

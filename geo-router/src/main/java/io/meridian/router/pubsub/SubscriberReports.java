@@ -3,8 +3,8 @@ package io.meridian.router.pubsub;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteBudget;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.family.pubsub.SubscriberCommands;

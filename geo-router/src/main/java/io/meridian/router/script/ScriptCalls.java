@@ -3,10 +3,10 @@ package io.meridian.router.script;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Family;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.report.ReportRequest;

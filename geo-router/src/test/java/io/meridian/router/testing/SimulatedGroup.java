@@ -3,11 +3,11 @@ package io.meridian.router.testing;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Attempts;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;

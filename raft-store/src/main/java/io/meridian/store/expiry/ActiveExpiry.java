@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.expiry;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.GroupState;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.state.AppliedState;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.files;
 
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

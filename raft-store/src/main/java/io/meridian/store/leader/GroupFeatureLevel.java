@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.leader;
 
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.peer.NodeFeatureLevels;
 import io.meridian.store.propose.Batcher;

@@ -2,8 +2,8 @@
 package io.meridian.store.raft;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;

@@ -3,11 +3,11 @@ package io.meridian.store.backup;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotCursor;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;

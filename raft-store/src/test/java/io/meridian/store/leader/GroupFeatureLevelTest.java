@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.entity.Task;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;

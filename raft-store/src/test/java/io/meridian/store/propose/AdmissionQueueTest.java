@@ -3,8 +3,8 @@ package io.meridian.store.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.store.TestClient;

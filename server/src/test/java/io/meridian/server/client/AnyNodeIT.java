@@ -4,7 +4,7 @@ package io.meridian.server.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;

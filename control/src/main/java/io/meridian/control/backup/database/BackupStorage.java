@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.meridian.control.backup.Targets;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.ValueCheck;
 import io.meridian.proto.BackupPartRecord;

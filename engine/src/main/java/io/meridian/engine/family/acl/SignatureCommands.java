@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.acl;
 
+import static io.meridian.engine.FeatureLevels.LEVEL_3;
 import static io.meridian.engine.command.Family.MERIDIAN;
-import static io.meridian.engine.command.FeatureLevels.LEVEL_3;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.FROM_NODES;
 import static io.meridian.engine.command.Flag.LOADING;

@@ -3,8 +3,8 @@ package io.meridian.engine.family.dump;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.dump.CollectionSplitter.Encoding;
 import io.meridian.engine.family.json.document.RdbJson;

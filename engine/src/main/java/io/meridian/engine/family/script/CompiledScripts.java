@@ -3,7 +3,7 @@ package io.meridian.engine.family.script;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.script.ScriptBudget;
 import java.util.LinkedHashMap;
 import java.util.function.BiFunction;

@@ -4,7 +4,7 @@ package io.meridian.engine.family.script;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
-import io.meridian.engine.command.FeatureLevels;
+import io.meridian.engine.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -13,11 +13,11 @@ import static io.meridian.engine.command.Flag.STALE;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Exchange;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import java.util.List;

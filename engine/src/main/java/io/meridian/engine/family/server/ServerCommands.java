@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.server;
 
+import static io.meridian.engine.FeatureLevels.LEVEL_2;
 import static io.meridian.engine.command.Family.SERVER;
-import static io.meridian.engine.command.FeatureLevels.LEVEL_2;
 import static io.meridian.engine.command.Flag.ADMIN;
 import static io.meridian.engine.command.Flag.AUDITED;
 import static io.meridian.engine.command.Flag.BLOCKING;

@@ -3,9 +3,9 @@ package io.meridian.engine.family.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.collection.ScanOptions;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.testing.Answer;
 import io.meridian.engine.testing.RedisCli;
 import java.util.Arrays;

@@ -4,8 +4,8 @@ package io.meridian.engine.family.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
-import io.meridian.engine.command.FeatureLevels;
 import io.meridian.engine.testing.RedisCli;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

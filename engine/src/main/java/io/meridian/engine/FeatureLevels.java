@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.command;
+package io.meridian.engine;
 
 import java.util.List;
 
