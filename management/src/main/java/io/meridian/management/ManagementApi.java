@@ -2,9 +2,9 @@
 package io.meridian.management;
 
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.control.catalog.RecordStore;
 import io.meridian.control.operation.Operator;
 import io.meridian.control.placement.Locations;
+import io.meridian.control.records.RecordStore;
 import io.meridian.http.Routes;
 import io.meridian.management.account.AccountEndpoints;
 import io.meridian.management.account.ApiKeyEndpoints;

@@ -4,7 +4,7 @@ package io.meridian.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.records.RecordStore;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.family.dump.RestoreCommands;

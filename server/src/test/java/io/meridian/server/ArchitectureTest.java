@@ -67,7 +67,7 @@ final class ArchitectureTest {
 
             rest.message rest.signature rest.parse rest.transport rest.events rest
 
-            control.common control.operation control.doctor control.catalog control.usage
+            control.common control.operation control.doctor control.records control.catalog control.usage
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 

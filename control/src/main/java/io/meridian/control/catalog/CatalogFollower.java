@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
+import io.meridian.control.records.Timeline;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
+import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import java.util.Locale;

@@ -3,7 +3,11 @@ package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;

@@ -4,7 +4,7 @@ package io.meridian.control.catalog;
 import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
 
-/** Chooses the group in which a database is created. Its methods may block, and throw {@link ControlException}. */
+/** Chooses the group in which a database is created. Its methods may block, and throw {@code ControlException}. */
 @FunctionalInterface
 public interface GroupAllocator {
     /**

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.Timeline;
 import io.meridian.engine.Args;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.family.catalog.CatalogCommands;

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.Revocation;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;

@@ -2,8 +2,13 @@
 package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.doctor.Finding;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
+import io.meridian.control.records.Timeline;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;

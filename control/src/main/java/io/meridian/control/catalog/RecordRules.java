@@ -2,7 +2,7 @@
 package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.script.ScriptBudget;

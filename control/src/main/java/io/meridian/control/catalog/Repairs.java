@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
+import io.meridian.control.common.BackgroundThread;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;

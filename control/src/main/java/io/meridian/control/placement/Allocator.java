@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.ControlException;
-import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.GroupAllocator;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.controller.OnDemandGroups;
+import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.GroupSpec;
 import io.meridian.metadata.RegionId;

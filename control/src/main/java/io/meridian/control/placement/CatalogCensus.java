@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.catalog.GroupCalls;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.control.controller.GroupRemovals;
+import io.meridian.control.records.RecordStore;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.OnDemandGroups;

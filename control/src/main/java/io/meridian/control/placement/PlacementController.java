@@ -2,13 +2,13 @@
 package io.meridian.control.placement;
 
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.control.catalog.RecordStore;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
+import io.meridian.control.records.RecordStore;
 import io.meridian.router.Router;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.placement;
 
-import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.controller.AutomaticChanges;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.control.doctor.Finding;
+import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupSpec;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.metadata.Database;
 import java.time.YearMonth;
 import java.util.Optional;

@@ -3,12 +3,12 @@ package io.meridian.control.usage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.FormerOwners;
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
-import io.meridian.control.catalog.StoredRecord;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.database.DayTable;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.FormerOwners;
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.records.RecordStore;
 import io.meridian.control.usage.Statement.Line;
 import io.meridian.control.usage.Statement.Subject;
 import io.meridian.metadata.Catalog;

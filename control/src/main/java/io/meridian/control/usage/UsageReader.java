@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.usage;
 
-import io.meridian.control.catalog.ControlException;
-import io.meridian.control.catalog.ControlException.Kind;
-import io.meridian.control.catalog.GroupCalls;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.control.usage.DatabaseUsage.State;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;

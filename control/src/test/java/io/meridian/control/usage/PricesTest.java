@@ -4,7 +4,7 @@ package io.meridian.control.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.engine.database.DayTable;
 import io.meridian.engine.database.UsageByDay.Amounts;
 import java.math.BigDecimal;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.account;
 
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.identity.Account;

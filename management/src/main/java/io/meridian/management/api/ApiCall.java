@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.ControlException;
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
 import io.meridian.management.audit.AuditAction;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.ControlException;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.records.RecordStore;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.Handler;
 import io.meridian.http.Request;

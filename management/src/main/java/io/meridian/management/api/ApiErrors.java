@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.http.HttpException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;

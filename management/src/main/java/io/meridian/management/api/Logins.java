@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.records.RecordStore;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
 import io.meridian.management.identity.Credential;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
-import io.meridian.control.catalog.StoredRecord;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.ApiKeyRecord;
 import java.security.SecureRandom;

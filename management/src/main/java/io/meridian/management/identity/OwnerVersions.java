@@ -2,8 +2,8 @@
 package io.meridian.management.identity;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
 
 /**
  * Makes counting an owner's databases, teams or keys part of a transaction. The record store detects conflicts only on

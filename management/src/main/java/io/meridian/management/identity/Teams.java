@@ -2,8 +2,8 @@
 package io.meridian.management.identity;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
 import io.meridian.proto.TeamRecord;
 import java.util.Optional;
 import java.util.stream.Stream;

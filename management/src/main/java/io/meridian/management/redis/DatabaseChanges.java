@@ -2,8 +2,8 @@
 package io.meridian.management.redis;
 
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.control.catalog.RecordBatch;
 import io.meridian.control.placement.Locations;
+import io.meridian.control.records.RecordBatch;
 import io.meridian.management.account.Directory;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;

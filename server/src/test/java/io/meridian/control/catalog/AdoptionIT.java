@@ -4,7 +4,7 @@ package io.meridian.control.catalog;
 import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.server.node.StartException;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;

@@ -5,7 +5,9 @@ import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.records.RecordFile;
+import io.meridian.control.records.RecordStore;
 import io.meridian.engine.family.catalog.DatabaseStatus;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.server.testing.Await;

@@ -4,6 +4,7 @@ package io.meridian.control.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.common.ControlException;
 import io.meridian.engine.Args;
 import io.meridian.engine.Errors;
 import io.meridian.proto.DatabaseRecord;

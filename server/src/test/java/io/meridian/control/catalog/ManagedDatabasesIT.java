@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;

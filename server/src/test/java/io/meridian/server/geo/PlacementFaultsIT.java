@@ -4,7 +4,7 @@ package io.meridian.server.geo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.placement.Locations.Location;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;

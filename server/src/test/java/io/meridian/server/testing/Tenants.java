@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.testing;
 
-import io.meridian.control.catalog.ControlException;
-import io.meridian.control.catalog.ControlException.Kind;
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;

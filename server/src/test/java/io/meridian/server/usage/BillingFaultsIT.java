@@ -4,7 +4,7 @@ package io.meridian.server.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.usage.ActivityRecorder;
 import io.meridian.control.usage.ClusterStatistics.Statistics;
 import io.meridian.control.usage.DatabaseUsage;

@@ -2,8 +2,8 @@
 package io.meridian.control.backup.database;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.ControlException;
 import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.common.ControlException;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.doctor.Finding;
 import io.meridian.engine.Reply;

@@ -3,9 +3,9 @@ package io.meridian.control.backup.database;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.meridian.control.catalog.RecordBatch;
-import io.meridian.control.catalog.RecordStore;
-import io.meridian.control.catalog.StoredRecord;
+import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.StoredRecord;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.RestoreRecord;

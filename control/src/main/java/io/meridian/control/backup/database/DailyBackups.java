@@ -2,7 +2,7 @@
 package io.meridian.control.backup.database;
 
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.catalog.RecordBatch;
+import io.meridian.control.records.RecordBatch;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.proto.DatabaseRecord;

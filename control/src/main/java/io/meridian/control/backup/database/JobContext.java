@@ -2,8 +2,8 @@
 package io.meridian.control.backup.database;
 
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.catalog.GroupCalls;
-import io.meridian.control.catalog.RecordStore;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.control.records.RecordStore;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;

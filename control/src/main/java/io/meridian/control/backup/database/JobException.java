@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
-import io.meridian.control.catalog.ControlException;
+import io.meridian.control.common.ControlException;
 import io.meridian.engine.CommandException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
-import io.meridian.control.catalog.GroupCalls;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.common;
 
 import java.util.Objects;
 
-/** A refused or failed request to the catalog. Its message is fit for the caller, and contains no secret. */
+/** A refused or failed request to the control plane. Its message is fit for the caller, and contains no secret. */
 public final class ControlException extends RuntimeException {
     private final Kind kind;
 
@@ -41,7 +41,7 @@ public final class ControlException extends RuntimeException {
     }
 
     /** Restores the thread's interrupt flag, and returns the error for the caller. */
-    static ControlException interrupted(Kind kind) {
+    public static ControlException interrupted(Kind kind) {
         Thread.currentThread().interrupt();
         return kind.error("the node is stopping");
     }

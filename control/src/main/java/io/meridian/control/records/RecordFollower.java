@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.BackgroundThread;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;

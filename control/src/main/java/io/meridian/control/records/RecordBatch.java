@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
 import com.google.protobuf.ByteString;
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.RecordTable;

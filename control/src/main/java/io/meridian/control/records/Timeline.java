@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.ByteReader;
@@ -11,28 +11,28 @@ import io.meridian.router.route.GroupRoute;
  * One line of a group's log. A failover or a restore starts another, which may lack the end of this one and reuses its
  * indexes and revisions.
  */
-record Timeline(long incarnation, long epoch) {
+public record Timeline(long incarnation, long epoch) {
     /** The timeline of a node that has fetched nothing yet. */
-    static final Timeline NONE = new Timeline(0, 0);
+    public static final Timeline NONE = new Timeline(0, 0);
 
-    static Timeline of(Layout.Fence entry) {
+    public static Timeline of(Layout.Fence entry) {
         return new Timeline(entry.incarnation(), entry.epoch());
     }
 
-    static Timeline of(GroupRoute route) {
+    public static Timeline of(GroupRoute route) {
         return new Timeline(route.view().incarnation(), route.epoch());
     }
 
-    void writeTo(ByteWriter out) {
+    public void writeTo(ByteWriter out) {
         out.i64(incarnation);
         out.varint(epoch);
     }
 
-    static Timeline readFrom(ByteReader in) {
+    public static Timeline readFrom(ByteReader in) {
         return new Timeline(in.i64(), in.varint());
     }
 
-    ByteString encoded() {
+    public ByteString encoded() {
         ByteWriter out = new ByteWriter(32);
         writeTo(out);
         return ByteString.copyFrom(out.toArray());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  * update = incarnation:i64 epoch:varint revision:varint count:varint entry*
  * </pre>
  */
-final class RecordFile implements AutoCloseable {
+public final class RecordFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
 
-    static final String NAME = "records";
+    public static final String NAME = "records";
 
     private static final int MAGIC = 0x4D524331;
     private static final int FRAME_HEAD_BYTES = 8;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Args;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -108,7 +110,7 @@ public final class RecordStore implements AutoCloseable {
                 && follower.mayHaveRecords();
     }
 
-    Timeline timeline() {
+    public Timeline timeline() {
         return cache.timeline();
     }
 
@@ -273,18 +275,18 @@ public final class RecordStore implements AutoCloseable {
     }
 
     /** Like {@link #compute}, for a caller that has just synced or committed. */
-    <T> T computeAfterSync(Function<RecordBatch, T> transaction) {
+    public <T> T computeAfterSync(Function<RecordBatch, T> transaction) {
         return run(transaction).result();
     }
 
     /** A transaction's result, and its revocation, which the caller has yet to confirm. */
-    record Revoked<T>(T result, Revocation revocation) {}
+    public record Revoked<T>(T result, Revocation revocation) {}
 
     /**
      * Like {@link #computeAfterSync}, for a revocation with further steps that must not wait for other regions. If the
      * transaction writes nothing, the revocation is that of an earlier attempt.
      */
-    <T> Revoked<T> beginRevocation(Function<RecordBatch, T> transaction) {
+    public <T> Revoked<T> beginRevocation(Function<RecordBatch, T> transaction) {
         Timeline seen = cache.timeline();
         Committed<T> committed = run(transaction);
         Revocation revocation = new Revocation(groups, committed.entry().orElseGet(() -> latestEntry(seen)));

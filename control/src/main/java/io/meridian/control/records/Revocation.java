@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
  * from the newest log among the replicas that respond, so the entry is safe from the loss of its voters' region once
  * half of another region's replicas have it. For one thread; its methods block.
  */
-final class Revocation {
+public final class Revocation {
     private static final Duration ALL_REPLICAS_WAIT = Duration.ofSeconds(1);
     private static final long SAFE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -32,7 +34,7 @@ final class Revocation {
     private final Layout.Fence entry;
     private final Set<String> holders = new HashSet<>();
 
-    Revocation(GroupCalls groups, Layout.Fence entry) {
+    public Revocation(GroupCalls groups, Layout.Fence entry) {
         this.groups = groups;
         this.entry = entry;
     }
@@ -43,7 +45,7 @@ final class Revocation {
     }
 
     /** Waits until the entry survives the loss of any one region, and otherwise reports an unknown outcome. */
-    void confirm() {
+    public void confirm() {
         long deadlineNanos = Math.min(groups.deadlineNanos() - System.nanoTime(), SAFE_WAIT_NANOS) + System.nanoTime();
         for (boolean isRetry = false; ; isRetry = true) {
             Topology topology = groups.topology();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.records;
 
+import io.meridian.control.common.BackgroundThread;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

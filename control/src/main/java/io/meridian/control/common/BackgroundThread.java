@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.common;
 
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs tasks one at a time, on a thread that exists only while there is work. Thread-safe. */
-final class BackgroundThread implements AutoCloseable {
+public final class BackgroundThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundThread.class);
 
     private static final long IDLE_SECONDS = 10;
@@ -19,7 +19,7 @@ final class BackgroundThread implements AutoCloseable {
     private final String name;
     private final ScheduledThreadPoolExecutor executor;
 
-    BackgroundThread(String name) {
+    public BackgroundThread(String name) {
         this.name = name;
         this.executor = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name(name).factory());
@@ -29,7 +29,7 @@ final class BackgroundThread implements AutoCloseable {
     }
 
     /** Returns false if the thread is closed, so that the task will never run. */
-    boolean schedule(Runnable task, long delayNanos) {
+    public boolean schedule(Runnable task, long delayNanos) {
         try {
             var _ = executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
             return true;
@@ -39,7 +39,7 @@ final class BackgroundThread implements AutoCloseable {
     }
 
     /** Returns a trigger for a task. Triggers that come before the task has started share one run. */
-    Runnable coalesced(Runnable task, Duration delay) {
+    public Runnable coalesced(Runnable task, Duration delay) {
         AtomicBoolean isDue = new AtomicBoolean();
         Runnable due = () -> {
             isDue.set(false);
@@ -68,7 +68,7 @@ final class BackgroundThread implements AutoCloseable {
     }
 
     /** Like {@link #close} without an interrupt, which would close the channel that a task is writing to. */
-    void drain() {
+    public void drain() {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {

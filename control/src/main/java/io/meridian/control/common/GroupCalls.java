@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.control.catalog;
+package io.meridian.control.common;
 
-import io.meridian.control.catalog.ControlException.Kind;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the catalog's commands to groups, from any node. Thread-safe; its methods block, and throw
+ * Sends internal commands to groups, from any node. Thread-safe; its methods block, and throw
  * {@link ControlException}.
  */
 public final class GroupCalls {
@@ -39,7 +39,7 @@ public final class GroupCalls {
     static final long READ_MILLIS = 2_000;
 
     /** No event signals the end of an election, or that a group's feature level has risen. */
-    static final long RETRY_MILLIS = 50;
+    public static final long RETRY_MILLIS = 50;
 
     /** How long a new group may take to get a route here and to reach its feature level. */
     private static final long LEVEL_MILLIS = 3_000;
@@ -63,7 +63,7 @@ public final class GroupCalls {
     }
 
     /** The current day by the cluster's agreed wall clock, counted from 1970-01-01 in UTC. */
-    long today() {
+    public long today() {
         return TimeUnit.MICROSECONDS.toDays(router.host().epochMicros());
     }
 
@@ -73,7 +73,7 @@ public final class GroupCalls {
     }
 
     /** The metadata group's epoch; cheap enough for every login. */
-    Epoch metadataEpoch() {
+    public Epoch metadataEpoch() {
         GroupId id = metadataId;
         if (id == null) {
             id = topology().metadataGroup().id();
@@ -86,15 +86,15 @@ public final class GroupCalls {
                 .getEpoch();
     }
 
-    boolean exists(String group) {
+    public boolean exists(String group) {
         return topology().findGroup(GroupId.parse(group)).isPresent();
     }
 
-    Optional<GroupRoute> route(String group) {
+    public Optional<GroupRoute> route(String group) {
         return reader.route(group);
     }
 
-    List<GroupView> views() {
+    public List<GroupView> views() {
         return router.views();
     }
 
@@ -103,7 +103,7 @@ public final class GroupCalls {
         return layoutOf(database, views());
     }
 
-    Layout layoutOf(Database database, List<GroupView> views) {
+    public Layout layoutOf(Database database, List<GroupView> views) {
         Layout newest = topology().layoutOf(database);
         // After a restore only the groups know of moves.
         for (GroupView view : views) {
@@ -116,7 +116,7 @@ public final class GroupCalls {
     }
 
     /** The time, by {@link System#nanoTime}, at which a request that starts now times out. */
-    long deadlineNanos() {
+    public long deadlineNanos() {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.requestTimeoutMillis());
     }
 
@@ -131,7 +131,7 @@ public final class GroupCalls {
         }
     }
 
-    boolean hasLevel(String group) {
+    public boolean hasLevel(String group) {
         return route(group)
                 .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_3)
                 .isPresent();
@@ -183,7 +183,7 @@ public final class GroupCalls {
     }
 
     /** @param isNewest whether it must see the latest committed state */
-    InternalProposer.Result readOnce(String group, int database, Args line, boolean isNewest) {
+    public InternalProposer.Result readOnce(String group, int database, Args line, boolean isNewest) {
         try {
             return isNewest
                     ? reader.readNewest(group, database, line, READ_MILLIS)
@@ -196,7 +196,8 @@ public final class GroupCalls {
     }
 
     /** See {@link InternalReader#awaitOnDisk}. */
-    Set<String> awaitOnDisk(Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout) {
+    public Set<String> awaitOnDisk(
+            Layout.Fence entry, Set<String> known, Predicate<Set<String>> isEnough, Duration timeout) {
         try {
             return reader.awaitOnDisk(entry, known, isEnough, timeout);
         } catch (InterruptedException _) {
@@ -205,14 +206,14 @@ public final class GroupCalls {
     }
 
     /** The content of a bulk reply; throws for an error. */
-    static Bytes bulkOf(InternalProposer.Result result) {
+    public static Bytes bulkOf(InternalProposer.Result result) {
         if (result.reply() instanceof Reply.Bulk(Bytes content)) {
             return content;
         }
         throw errorOf(result);
     }
 
-    static ControlException errorOf(InternalProposer.Result result) {
+    public static ControlException errorOf(InternalProposer.Result result) {
         String answered = "group " + result.entry().group() + " answered: ";
         if (!(result.reply() instanceof Reply.Failure failure)) {
             return Kind.UNKNOWN.error(answered + result.reply());
@@ -220,7 +221,7 @@ public final class GroupCalls {
         return (failure.kind().mayBeApplied() ? Kind.UNKNOWN : Kind.UNAVAILABLE).error(answered + failure.line());
     }
 
-    static void pause(long millis) {
+    public static void pause(long millis) {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException _) {
