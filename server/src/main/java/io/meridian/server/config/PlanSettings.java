@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
-import io.meridian.management.plan.Limit;
 import io.meridian.management.plan.Plan;
 import io.meridian.management.plan.Plans;
+import io.meridian.metadata.Limit;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;

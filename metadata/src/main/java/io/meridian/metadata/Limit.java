@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.management.plan;
+package io.meridian.metadata;
 
 import io.meridian.proto.LimitsRecord;
 import java.util.Locale;
