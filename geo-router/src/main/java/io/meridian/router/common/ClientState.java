@@ -19,6 +19,7 @@ public final class ClientState implements Session.Client {
     private volatile String user = "default";
     private volatile Optional<String> database = Optional.empty();
     private volatile int databaseId = NO_DATABASE;
+    private volatile boolean isManaged;
     private volatile String level = "";
     private volatile String name = "";
     private volatile String libraryName = "";
@@ -108,6 +109,7 @@ public final class ClientState implements Session.Client {
         user = access.map(Access::user).orElse("default");
         database = access.map(Access::database);
         databaseId = access.map(Access::databaseId).orElse(NO_DATABASE);
+        isManaged = access.isPresent() && access.get().definition().isManaged();
     }
 
     public void level(String text) {
@@ -210,6 +212,16 @@ public final class ClientState implements Session.Client {
 
     public void ran(String command) {
         lastCommand.setRelease(command);
+    }
+
+    /** Follows a change of the client's database, which may have been adopted. */
+    public void renewed(Access access) {
+        isManaged = access.definition().isManaged();
+    }
+
+    /** Whether its database is a managed one, whose clients learn nothing about the rest of the node. */
+    public boolean isManaged() {
+        return isManaged;
     }
 
     /** Whether both clients use the same database. Safe for any thread. */

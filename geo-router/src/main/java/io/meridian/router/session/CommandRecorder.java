@@ -137,13 +137,14 @@ public final class CommandRecorder {
     private void logTime(Spec command, Supplier<Args> line, long nanos) {
         SlowLog slow = counters.slowLog();
         HotKeyLog hot = counters.hotKeys();
-        if ((slow.isSlow(nanos) || hot.isAny()) && clientState.isAuthenticated()) {
+        boolean isSlow = slow.isSlow(nanos, clientState);
+        if ((isSlow || hot.isAny()) && clientState.isAuthenticated()) {
             long now = nowMillis();
             int database = clientState.databaseId();
             boolean isHot = hot.isRecording(database, now);
-            if (slow.isSlow(nanos) || isHot) {
+            if (isSlow || isHot) {
                 Args args = line.get();
-                if (slow.isSlow(nanos)) {
+                if (isSlow) {
                     slow.add(database, command, args, nanos, now / 1_000, clientState);
                 }
                 if (isHot) {

@@ -175,6 +175,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
         // Keep the old access until the connection closes, because the subscriptions belong to its database.
         now.ifPresent(renewed -> {
             access = renewed;
+            clientState.renewed(renewed);
             consistency.defaultChanged(renewed.levelFor(frontend));
         });
         if (!isProvisional()) {

@@ -6,7 +6,6 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandDiagnostics;
 import io.meridian.engine.command.HotKeys;
 import io.meridian.engine.command.Spec;
-import io.meridian.metadata.Database;
 import io.meridian.router.common.ClientContext;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.function.BooleanSupplier;
 /**
  * One session's access to MONITOR, SLOWLOG, LATENCY and HOTKEYS, limited to its database. Confined to the event loop.
  *
- * <p>LATENCY covers the whole node, so it is empty for a created database.
+ * <p>LATENCY covers the whole node, so it is empty for a managed database.
  */
 public record SessionDiagnostics(ClientContext client, Counters counters, Monitors monitors, BooleanSupplier isInExec)
         implements CommandDiagnostics {
@@ -24,10 +23,10 @@ public record SessionDiagnostics(ClientContext client, Counters counters, Monito
             new Reply.Failure("ERR MONITOR isn't allowed for DENY BLOCKING client");
 
     private static final Reply.Failure NO_HOT_KEYS = new Reply.Failure(
-            "ERR HOTKEYS is not available for a created database, because it slows down all databases of the node");
+            "ERR HOTKEYS is not available for a managed database, because it slows down all databases of the node");
 
     private boolean seesNode() {
-        return !Database.isCreated(client.clientState().databaseId());
+        return !client.clientState().isManaged();
     }
 
     @Override

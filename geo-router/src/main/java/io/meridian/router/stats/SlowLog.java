@@ -13,7 +13,9 @@ import io.meridian.router.common.RedactedArgs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +23,11 @@ import java.util.TreeMap;
  * Safe for any thread.
  */
 public final class SlowLog {
+    /** Redis' default threshold and length. They always apply to managed databases. */
+    public static final long DEFAULT_MICROS = 10_000;
+
+    public static final long DEFAULT_LENGTH = 128;
+
     /**
      * The limit for all databases together, regardless of their own limits. That is about 45 MB at most, or twice that
      * with the longest client names.
@@ -43,10 +50,12 @@ public final class SlowLog {
 
     private final TreeMap<Integer, ArrayDeque<SlowCommand>> commands = new TreeMap<>();
     private final TreeMap<String, Kind> events = new TreeMap<>();
+    // Those of the databases in the log that are managed.
+    private final Set<Integer> managed = new HashSet<>();
     private int size;
     private long lastId = -1;
-    private volatile long slowerThanMicros = NOTICED_MICROS;
-    private volatile long lengthMax = 128;
+    private volatile long slowerThanMicros = DEFAULT_MICROS;
+    private volatile long lengthMax = DEFAULT_LENGTH;
     private volatile long eventMillis;
     private volatile boolean timesAll;
 
@@ -74,7 +83,7 @@ public final class SlowLog {
 
     public synchronized void lengthMax(long commandsMax) {
         lengthMax = commandsMax;
-        commands.values().forEach(this::trim);
+        commands.forEach(this::trim);
     }
 
     /** The threshold for latency events in milliseconds; 0 disables them. */
@@ -100,13 +109,13 @@ public final class SlowLog {
     // ---------------------------------------------------------------- entries
 
     /** Whether a command with this run time should be {@link #add added}. */
-    public boolean isSlow(long nanos) {
+    public boolean isSlow(long nanos, ClientState client) {
         long micros = nanos / 1_000;
-        return isLogged(micros) || isEvent(micros);
+        return isLogged(micros, client) || isEvent(micros);
     }
 
-    private boolean isLogged(long micros) {
-        return slowerThanMicros >= 0 && micros >= slowerThanMicros;
+    private boolean isLogged(long micros, ClientState client) {
+        return client.isManaged() ? micros >= DEFAULT_MICROS : slowerThanMicros >= 0 && micros >= slowerThanMicros;
     }
 
     private boolean isEvent(long micros) {
@@ -120,7 +129,10 @@ public final class SlowLog {
         if (isEvent(micros)) {
             event(command.has(Flag.FAST) ? "fast-command" : "command", new Sample(epochSeconds, micros / 1_000));
         }
-        if (isLogged(micros) && lengthMax > 0) {
+        if (isLogged(micros, client) && (lengthMax > 0 || client.isManaged())) {
+            if (client.isManaged()) {
+                managed.add(database);
+            }
             ArrayDeque<SlowCommand> log = commands.computeIfAbsent(database, _ -> new ArrayDeque<>());
             log.addFirst(new SlowCommand(
                     ++lastId,
@@ -130,7 +142,7 @@ public final class SlowLog {
                     client.caller().address(),
                     client.name()));
             size++;
-            trim(log);
+            trim(database, log);
             if (size > COMMANDS_MAX) {
                 commands.values().stream()
                         .max(Comparator.comparingInt(ArrayDeque::size))
@@ -141,8 +153,8 @@ public final class SlowLog {
         }
     }
 
-    private void trim(ArrayDeque<SlowCommand> log) {
-        while (log.size() > lengthMax) {
+    private void trim(int database, ArrayDeque<SlowCommand> log) {
+        while (log.size() > (managed.contains(database) ? DEFAULT_LENGTH : lengthMax)) {
             log.removeLast();
             size--;
         }
@@ -185,6 +197,7 @@ public final class SlowLog {
     /** Clears a database's slow commands. */
     synchronized void forgetCommands(int database) {
         ArrayDeque<SlowCommand> log = commands.remove(database);
+        managed.remove(database);
         size -= log == null ? 0 : log.size();
     }
 

@@ -337,8 +337,8 @@ final class DiagnosticsTest {
         log.add(0, spec("SORT"), line, 25_000_000, 101, row);
         log.add(0, spec("GET"), line, 21_000_000, 101, row);
 
-        assertThat(log.isSlow(19_000_000)).isFalse();
-        assertThat(log.isSlow(20_000_000)).isTrue();
+        assertThat(log.isSlow(19_000_000, row)).isFalse();
+        assertThat(log.isSlow(20_000_000, row)).isTrue();
         assertThat(log.commands(0)).isEmpty();
         assertThat(log.events().toString())
                 .isEqualTo("[LatencyEvents[kind=command, samples=[Sample[epochSeconds=100, millis=50],"

@@ -27,6 +27,7 @@ public final class LiveLimits {
     private final OptionalInt onlyConfigured;
     private final long configuredMemoryBytes;
     private final long memoryBytesMax;
+    private final int configuredConnections;
     // The rules as CONFIG SET sees them. Guarded by the monitor.
     private MemoryRules settable;
     private final Map<Integer, MemoryRules.DatabaseRules> managed = new ConcurrentHashMap<>();
@@ -62,7 +63,8 @@ public final class LiveLimits {
         this.memory = settable;
         this.configuredMemoryBytes = memory.bytesMax();
         this.memoryBytesMax = Math.max(configuredMemoryBytes, heapBytes / 100 * MemoryLimit.PERCENT_MAX);
-        this.connections = configured.limits().connections();
+        this.configuredConnections = configured.limits().connections();
+        this.connections = configuredConnections;
     }
 
     private static MemoryRules.DatabaseRules rulesOf(Database database) {
@@ -91,7 +93,12 @@ public final class LiveLimits {
 
     /** Whether a database's limits come from its record. */
     boolean isManaged(int database) {
-        return managed.containsKey(database);
+        return Database.isCreated(database) || managed.containsKey(database);
+    }
+
+    /** Whether the cluster has any managed database. */
+    boolean hasManaged() {
+        return !managed.isEmpty();
     }
 
     /** The memory limits and eviction policies of the node and of its configured databases. */
@@ -146,9 +153,9 @@ public final class LiveLimits {
         memoryListener = listener;
     }
 
-    /** The maximum number of clients, for RESP and HTTP each. */
+    /** The maximum number of clients, for RESP and HTTP each. No client can lower it for managed databases. */
     public int connections() {
-        return connections;
+        return hasManaged() ? Math.max(configuredConnections, connections) : connections;
     }
 
     /** Sets the client limit until the node stops; existing connections are not closed. */

@@ -11,7 +11,6 @@ import io.meridian.engine.command.Shard;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.ClientStats;
 import io.meridian.router.Router;
@@ -88,8 +87,8 @@ public final class NodeHost implements Host {
         });
     }
 
-    private static boolean isTenant(Session session) {
-        return Database.isCreated(session.client().databaseId());
+    private boolean isTenant(Session session) {
+        return tenant.covers(session.client().databaseId());
     }
 
     /** Samples the counters for INFO's instantaneous rates; call it several times a second. */
@@ -188,7 +187,7 @@ public final class NodeHost implements Host {
 
     @Override
     public Response digests(int database) {
-        if (Database.isCreated(database)) {
+        if (tenant.covers(database)) {
             return groups.digests(
                     OptionalInt.of(database),
                     router.get().layouts().now(database).groups()::contains);

@@ -4,7 +4,6 @@ package io.meridian.server.info;
 import io.meridian.engine.RedisVersion;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.placement.Layout;
-import io.meridian.metadata.Database;
 import io.meridian.router.SubscriptionStats;
 import io.meridian.server.config.NodeConfig;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ final class NodeReport {
     private static final Set<String> ALL_WORDS = Set.of("all", "everything");
 
     private final NodeConfig config;
+    private final TenantReport tenant;
     private final long startedNanos = System.nanoTime();
     private final List<Section> sections = new ArrayList<>();
 
@@ -31,7 +31,7 @@ final class NodeReport {
      *
      * @param isDefault whether INFO without arguments includes it
      * @param lines evaluated only on request: some take a lock or read files
-     * @param tenantLines the lines for the client of a created database, which say nothing about the others
+     * @param tenantLines the lines for the client of a managed database, which say nothing about the others
      */
     private record Section(
             String name,
@@ -59,6 +59,7 @@ final class NodeReport {
 
     NodeReport(NodeConfig config, Sources from) {
         this.config = config;
+        this.tenant = from.tenant();
         Function<Session, List<String>> none = _ -> List.of();
         byDefault(
                 "Server",
@@ -111,7 +112,7 @@ final class NodeReport {
         sections.add(new Section(name, true, lines, tenantLines));
     }
 
-    /** Adds a default section that is the same for a created database. */
+    /** Adds a default section that is the same for a managed database. */
     private void forAll(String name, Function<Session, List<String>> lines) {
         byDefault(name, lines, lines);
     }
@@ -123,7 +124,7 @@ final class NodeReport {
      */
     Map<String, List<String>> sections(Session caller, Set<String> wanted) {
         Map<String, List<String>> result = new LinkedHashMap<>();
-        boolean isTenant = Database.isCreated(DatabaseReport.idOf(caller));
+        boolean isTenant = tenant.covers(DatabaseReport.idOf(caller));
         for (Section section : sections) {
             if (section.isAmong(wanted)) {
                 result.put(section.name(), (isTenant ? section.tenantLines() : section.lines()).apply(caller));

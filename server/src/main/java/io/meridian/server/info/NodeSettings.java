@@ -11,7 +11,6 @@ import io.meridian.engine.command.Session;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.value.StringValue;
-import io.meridian.metadata.Database;
 import io.meridian.router.Sessions;
 import io.meridian.router.stats.SlowLog;
 import io.meridian.server.config.NodeConfig;
@@ -25,18 +24,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The settings of CONFIG GET and CONFIG SET, by their Redis names. Thread-safe.
  *
  * <p>A node serves many tenants. A client's change therefore applies only to its own database, on this node, until the
- * node stops. A setting with wider effect can be changed only if the file has a single database, and never by the
- * client of a created one.
+ * node stops. A setting with wider effect can be changed only if the file has a single database, never by the client of
+ * a managed one, and beside managed ones only as far as it leaves them alone.
  */
 final class NodeSettings {
     private static final long MAX = Long.MAX_VALUE;
@@ -47,6 +48,7 @@ final class NodeSettings {
             .toArray(String[]::new);
     private static final String OUTPUT_LIMITS = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
 
+    private final LiveLimits limits;
     private final Map<String, Row> rows = new TreeMap<>();
     // Redis' alternative names for settings.
     private final Map<String, String> aliases = new TreeMap<>();
@@ -146,7 +148,10 @@ final class NodeSettings {
 
     /** A setting that applies to all clients of the node. */
     private record NodeWide(
-            IntPredicate mayChange, Function<Session, Object> now, ValueSyntax syntax, Consumer<String> change)
+            BiPredicate<Integer, String> mayChange,
+            Function<Session, Object> now,
+            ValueSyntax syntax,
+            Consumer<String> change)
             implements Row {
         @Override
         public String value(Session session) {
@@ -159,7 +164,7 @@ final class NodeSettings {
             if (value.equals(value(session))) {
                 return () -> {};
             }
-            if (!mayChange.test(session.client().databaseId())) {
+            if (!mayChange.test(session.client().databaseId(), value)) {
                 throw new IllegalArgumentException(
                         "it applies to all databases of this node, so the operator must set it in "
                                 + "the configuration");
@@ -186,13 +191,14 @@ final class NodeSettings {
 
     /** @param sessions the node's sessions, which exist by the time of the first request */
     NodeSettings(NodeConfig config, LiveLimits limits, SlowLog slow, Supplier<Sessions> sessions) {
-        IntPredicate isAlone = database -> config.databases().all().size() == 1 && !Database.isCreated(database);
+        this.limits = limits;
+        IntPredicate isOnlyConfigured = database -> config.databases().all().size() == 1 && !limits.isManaged(database);
         rows.put(
                 "maxmemory",
                 new InRecord(
                         limits,
                         new NodeWide(
-                                isAlone,
+                                (database, bytes) -> isOnlyConfigured.test(database) && !raisesSharedMemory(bytes),
                                 session -> limits.memoryOf(session.client().databaseId())
                                         .bytesMax(),
                                 bytes(0, limits.memoryBytesMax()),
@@ -202,7 +208,7 @@ final class NodeSettings {
                 new InRecord(
                         limits,
                         new NodeWide(
-                                isAlone,
+                                (database, _) -> isOnlyConfigured.test(database),
                                 session -> limits.memoryOf(session.client().databaseId())
                                         .policy()
                                         .configName(),
@@ -211,7 +217,7 @@ final class NodeSettings {
         rows.put(
                 "maxclients",
                 new NodeWide(
-                        isAlone,
+                        (database, _) -> isOnlyConfigured.test(database) && !limits.hasManaged(),
                         _ -> limits.connections(),
                         number(1, CONNECTIONS_MAX),
                         count -> limits.connections(Integer.parseInt(count))));
@@ -237,11 +243,20 @@ final class NodeSettings {
                 "0",
                 number(0, INT_MAX),
                 (database, seconds) -> sessions.get().idleSecondsMax(database, Integer.parseInt(seconds)));
-        nodeWide("latency-monitor-threshold", slow::eventMillis, number(0, MAX), slow::eventMillis);
-        nodeWide("slowlog-log-slower-than", slow::slowerThanMicros, number(-1, MAX), slow::slowerThanMicros);
-        nodeWide("slowlog-max-len", slow::lengthMax, number(0, MAX), slow::lengthMax);
+        nodeWide("latency-monitor-threshold", slow::eventMillis, 0, number(0, MAX), slow::eventMillis);
+        nodeWide(
+                "slowlog-log-slower-than",
+                slow::slowerThanMicros,
+                SlowLog.DEFAULT_MICROS,
+                number(-1, MAX),
+                slow::slowerThanMicros);
+        nodeWide("slowlog-max-len", slow::lengthMax, SlowLog.DEFAULT_LENGTH, number(0, MAX), slow::lengthMax);
         storedOnly();
         aliases();
+    }
+
+    private boolean raisesSharedMemory(String bytes) {
+        return limits.hasManaged() && Long.parseLong(bytes) > limits.memoryBytes();
     }
 
     /** Adds settings that have no effect here, so that programs that set them can read them back. */
@@ -372,13 +387,13 @@ final class NodeSettings {
         rows.put(name, new Ignored(value.toString(), syntax));
     }
 
-    /** Adds a node-wide setting of the diagnostics, which the clients of any configured database may change. */
-    private void nodeWide(String name, Supplier<Object> now, ValueSyntax syntax, LongConsumer change) {
+    /** Adds a setting of the diagnostics that all configured databases share. Managed ones have a fixed value. */
+    private void nodeWide(String name, LongSupplier now, long ofManaged, ValueSyntax syntax, LongConsumer change) {
         rows.put(
                 name,
                 new NodeWide(
-                        database -> !Database.isCreated(database),
-                        _ -> now.get(),
+                        (database, _) -> !limits.isManaged(database),
+                        session -> limits.isManaged(session.client().databaseId()) ? ofManaged : now.getAsLong(),
                         syntax,
                         value -> change.accept(Long.parseLong(value))));
     }
@@ -410,7 +425,7 @@ final class NodeSettings {
         Map<String, String> values = new TreeMap<>();
         rows.forEach((name, row) -> values.put(name, row.value(session)));
         aliases.keySet().forEach(name -> values.put(name, row(name).value(session)));
-        if (Database.isCreated(session.client().databaseId())) {
+        if (limits.isManaged(session.client().databaseId())) {
             // The node's internal address.
             values.remove("bind");
         }

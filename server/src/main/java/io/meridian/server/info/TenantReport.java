@@ -122,4 +122,9 @@ final class TenantReport {
     String memoryAdvice(DatabaseReport own) {
         return MemoryReport.advice(limits.memoryOf(own.id()), own.id(), own.memoryBytes(), own.memoryBytes());
     }
+
+    /** Whether a database's clients get this report in place of the node's. */
+    boolean covers(int database) {
+        return limits.isManaged(database);
+    }
 }

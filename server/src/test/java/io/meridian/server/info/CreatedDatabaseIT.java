@@ -139,6 +139,25 @@ class CreatedDatabaseIT {
     }
 
     @Test
+    void slowLogSettingsOfAConfiguredDatabaseLeaveCreatedOnesAlone() {
+        try (Client own = Tenant.create().client();
+                Client configured = CLUSTER.get().client(NODE)) {
+            assertThat(configured.run("CONFIG SET maxclients 1")).contains("ERR");
+            assertThat(configured.run("CONFIG SET slowlog-max-len 0")).isEqualTo("OK");
+            try {
+                assertThat(own.field("CONFIG GET slowlog-max-len", "slowlog-max-len"))
+                        .isEqualTo("128");
+                Await.until("the script is logged", () -> {
+                    own.run("EVAL \"while true do end\" 0");
+                    return own.number("SLOWLOG LEN") > 0;
+                });
+            } finally {
+                configured.run("CONFIG SET slowlog-max-len 128");
+            }
+        }
+    }
+
+    @Test
     void memoryLimitOfTheOnlyConfiguredDatabaseLeavesCreatedOnesAlone() {
         try (Client own = Tenant.create().client();
                 Client configured = CLUSTER.get().client(NODE)) {

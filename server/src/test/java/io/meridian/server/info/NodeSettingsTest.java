@@ -19,11 +19,13 @@ import io.meridian.router.stats.SlowLog;
 import io.meridian.server.Configs;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.store.memory.MemoryRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -168,6 +170,38 @@ class NodeSettingsTest {
                         "maxmemory",
                         "it applies to all databases of this node, so the operator must set it in the configuration"));
         assertThat(set("maxmemory", now)).isEqualTo(Reply.OK);
+        assertThat(set("hz", "50")).isEqualTo(Reply.OK);
+    }
+
+    private void manage(int database) {
+        limits.managed(database, Optional.of(new MemoryRules.DatabaseRules(Optional.empty(), Optional.empty())));
+    }
+
+    @Test
+    void besideManagedDatabasesAClientChangesOnlyWhatAppliesToItsOwn() {
+        long memory = limits.memoryBytes();
+        int connections = limits.connections();
+        assertThat(set("maxclients", "1")).isEqualTo(Reply.OK);
+
+        manage(70_000);
+
+        assertThat(limits.connections()).isEqualTo(connections);
+        assertThat(set("maxclients", "2")).isInstanceOf(Reply.Failure.class);
+        assertThat(set("maxmemory", Long.toString(memory + 1))).isInstanceOf(Reply.Failure.class);
+        assertThat(set("maxmemory", "1000", "maxmemory-policy", "allkeys-lru", "slowlog-max-len", "0"))
+                .isEqualTo(Reply.OK);
+        assertThat(get("maxmemory")).isEqualTo("1000");
+        assertThat(limits.memoryOf(70_000).bytesMax()).isEqualTo(memory);
+        assertThat(limits.memoryOf(70_000).policy()).isEqualTo(EvictionPolicy.NOEVICTION);
+    }
+
+    @Test
+    void anAdoptedDatabaseChangesNothingOfTheNode() {
+        manage(session.client().databaseId());
+
+        assertThat(set("maxclients", "1")).isInstanceOf(Reply.Failure.class);
+        assertThat(set("slowlog-max-len", "1")).isInstanceOf(Reply.Failure.class);
+        assertThat(get("bind")).isNull();
         assertThat(set("hz", "50")).isEqualTo(Reply.OK);
     }
 
