@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.DatabaseMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +28,8 @@ public final class Catalog {
     private final List<Database> preloaded;
     private final Optional<String> anonymous;
     private final Map<Integer, Database> byId = new ConcurrentSkipListMap<>();
+    // Looked up for each batch of writes. Changed under the monitor.
+    private final DatabaseMap<TimeLimits> timeLimits = new DatabaseMap<>();
     private final Map<String, Database> byName = new ConcurrentHashMap<>();
     private final Map<AccessToken, Login> logins = new ConcurrentHashMap<>();
     private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
@@ -145,6 +149,7 @@ public final class Catalog {
     public synchronized void remove(int id) {
         Database before = byId.remove(id);
         if (before != null) {
+            var _ = timeLimits.remove(id);
             unindex(before);
             publish(new Change(id, Optional.of(before), Optional.empty()));
         }
@@ -167,6 +172,7 @@ public final class Catalog {
 
     /** The id comes first, so that a database that is found by a token can also be found by its id. */
     private void index(Database database) {
+        timeLimits.put(database.id(), database.time());
         byId.put(database.id(), database);
         byName.put(database.name(), database);
         database.users().forEach(user -> logins.put(user.token(), new Login(database, user)));
@@ -219,6 +225,11 @@ public final class Catalog {
 
     public Optional<Database> find(int id) {
         return Optional.ofNullable(byId.get(id));
+    }
+
+    /** A database's time limits, or none if it is unknown. Neither locks nor allocates. */
+    public TimeLimits timeLimitsOf(int id) {
+        return Objects.requireNonNullElse(timeLimits.get(id), TimeLimits.NONE);
     }
 
     /** The database of unauthenticated connections; empty if they must authenticate. */

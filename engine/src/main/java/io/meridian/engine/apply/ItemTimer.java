@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Times the commands of one batch as they run on the leader, for the sending node's statistics.
@@ -34,7 +35,8 @@ public final class ItemTimer {
     private long sinceNanos;
 
     private final CommandBatch batch;
-    private final TreeMap<Integer, TimeAccounts.Use> earlierRuns = new TreeMap<>();
+    // Null while the batch has had only one database, as most have.
+    private @Nullable TreeMap<Integer, TimeAccounts.Use> earlierRuns;
     // The current run of items of one database.
     private int database;
     private long runNanos;
@@ -107,6 +109,9 @@ public final class ItemTimer {
 
     private void endRun() {
         long now = nanoClock.getAsLong();
+        if (earlierRuns == null) {
+            earlierRuns = new TreeMap<>();
+        }
         earlierRuns.merge(
                 database,
                 new TimeAccounts.Use(now - runNanos, commands, slowNanos, slowCommands),
@@ -122,12 +127,16 @@ public final class ItemTimer {
     }
 
     /**
-     * Charges each database for its items, right after the batch was applied. Returns the debts of those that have one.
+     * Charges each database for its items, and returns the debts. Call once, right after the batch was applied.
      */
     public List<TimeAccounts.Debt> charge() {
-        if (commands > 0) {
-            endRun();
+        if (earlierRuns == null) {
+            TimeAccounts.Use use =
+                    new TimeAccounts.Use(nanoClock.getAsLong() - runNanos, commands, slowNanos, slowCommands);
+            TimeAccounts.Debt debt = commands == 0 ? null : batch.accounts().charge(database, use);
+            return debt == null ? List.of() : List.of(debt);
         }
+        endRun();
         List<TimeAccounts.Debt> debts = new ArrayList<>(0);
         earlierRuns.forEach((id, use) -> {
             TimeAccounts.Debt debt = batch.accounts().charge(id, use);
@@ -135,7 +144,7 @@ public final class ItemTimer {
                 debts.add(debt);
             }
         });
-        earlierRuns.clear();
+
         return debts;
     }
 

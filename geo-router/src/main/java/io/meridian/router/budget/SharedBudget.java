@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A byte budget that all databases share, and of which one that was created at run time may hold an eighth. Safe for
- * any
- * thread.
+ * A byte budget that all databases share, and of which one that was created at run time may hold an eighth.
+ * Thread-safe.
  */
 public final class SharedBudget {
     private static final int SHARES = 8;
@@ -49,9 +48,8 @@ public final class SharedBudget {
     }
 
     /**
-     * Acquires bytes that are already in memory. Returns false if the budget is exceeded, and this database is to
-     * blame:
-     * it held more than its share before, or the budget is exceeded twice over.
+     * Acquires bytes that are already in memory. Returns false if the budget is exceeded and this database was over its
+     * share before, or if the budget is exceeded twice over.
      */
     public boolean acquire(int database, long bytes) {
         long used = total.acquire(bytes);

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database's debts on this node: against its share of the group, and against its credits. Guarded by the monitor of
- * {@link TimeBudgets}, except for the volatile fields and the set.
+ * One database's debts on this node: against its share of the group, and against its credits. Guarded by its own
+ * monitor, except for the volatile fields and the set.
  */
 final class TimeAccount {
     static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -40,6 +40,12 @@ final class TimeAccount {
     volatile int weight = 1;
     /** Whether a script or transaction from this node has been answered, so that the weight reflects them. */
     volatile boolean hasRunScripts;
+
+    /** The time that its commands have taken since another database last wrote. */
+    volatile long stalledNanos;
+
+    /** Whether it has been dropped, so that a further charge needs a new account. */
+    boolean isClosed;
 
     /** The replica on which it was last charged; null if only another node has charged it. */
     @Nullable

@@ -8,16 +8,19 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.TimeLimits;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +36,6 @@ public final class TimeBudgets {
      */
     public static final int WINDOW = 2_048;
 
-    /** The weight of a script while its database's scripts have not been timed yet. */
-    private static final int UNKNOWN_WEIGHT = WINDOW / 2;
-
     /** A database with credits is refused work that is already queued if it would have to wait longer than this. */
     public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -44,8 +44,7 @@ public final class TimeBudgets {
 
     /**
      * The same with credits. A follower applies a script after its leader, so its clients wait twice, and a quarter
-     * would
-     * halve their write rate.
+     * would halve their write rate.
      */
     private static final int CREDITS_SHARE_DIVISOR = 6;
 
@@ -60,11 +59,12 @@ public final class TimeBudgets {
     private final LongAdder chargedNanos = new LongAdder();
     private final LongAdder refusals = new LongAdder();
 
-    // Only databases that were charged recently. Changed under the monitor.
+    // Only databases that were charged recently. The monitor guards only the opening and closing of accounts; it is
+    // never acquired while an account's own is held.
     private final DatabaseMap<TimeAccount> accounts = new DatabaseMap<>();
-    private final List<TimeAccount> open = new ArrayList<>();
+    private final Set<TimeAccount> open = ConcurrentHashMap.newKeySet();
     // By group, how many databases filled their share at the last tick.
-    private final Map<String, Integer> busyDatabases = new HashMap<>();
+    private volatile Map<String, Integer> busyDatabases = Map.of();
 
     /**
      * A database that had to wait within the last minute.
@@ -81,7 +81,7 @@ public final class TimeBudgets {
 
     /** Takes each database's limits from the catalog from now on. */
     public void follow(Catalog catalog) {
-        limitBy(database -> catalog.find(database).map(Database::time).orElse(TimeLimits.NONE));
+        limitBy(catalog::timeLimitsOf);
     }
 
     void limitBy(IntFunction<TimeLimits> byDatabase) {
@@ -99,6 +99,11 @@ public final class TimeBudgets {
 
     /** The accounts for a batch that is submitted to this node's replica. */
     public TimeAccounts accountsOf(Replica leader) {
+        return accountsOf(() -> leader);
+    }
+
+    /** The same for whichever replica of a group this node has at the time, if any. */
+    public TimeAccounts accountsOf(Supplier<@Nullable Replica> replica) {
         return new TimeAccounts() {
             @Override
             public long scriptSteps(int database) {
@@ -113,6 +118,10 @@ public final class TimeBudgets {
             @Override
             public @Nullable Debt charge(int database, Use use) {
                 long credit = creditMillis(database);
+                Replica leader = replica.get();
+                if (leader == null || (credit <= 0 && use.slowNanos() == 0)) {
+                    return null;
+                }
                 return credit > 0
                         ? chargeAccount(leader, database, credit, use.nanos(), use.commands())
                         : chargeAccount(leader, database, 0, use.slowNanos(), use.slowCommands());
@@ -131,21 +140,25 @@ public final class TimeBudgets {
     /** @param writes the number of commands in a batch that took this time; 0 for a long read */
     private TimeAccounts.@Nullable Debt chargeAccount(
             Replica replica, int database, long creditMillis, long nanos, int writes) {
-        // Add the command's own time, during which the other databases could not write.
-        boolean hasNeighbour = nanos > 0 && replica.nanosSinceOtherWrite(database) <= nanos + TimeAccount.IDLE_NANOS;
-        if (!hasNeighbour && (creditMillis <= 0 || nanos <= 0)) {
+        TimeAccount known = accounts.get(database);
+        // The other databases could not write during this database's commands, so that time does not make them idle.
+        long stalledNanos = nanos + (known == null ? 0 : known.stalledNanos);
+        long quietNanos = replica.nanosSinceOtherWrite(database);
+        boolean hasNeighbour = quietNanos <= stalledNanos + TimeAccount.IDLE_NANOS;
+        if (nanos <= 0 || (!hasNeighbour && creditMillis <= 0)) {
             return null;
         }
         chargedNanos.add(nanos);
         long creditCost = creditMillis > 0 ? nanos * TimeUnit.MINUTES.toMillis(1) / creditMillis : 0;
-        synchronized (this) {
-            long now = nanoClock.getAsLong();
-            int divisor = Math.max(
-                    creditMillis > 0 ? CREDITS_SHARE_DIVISOR : SHARE_DIVISOR,
-                    TOTAL_SHARE_DIVISOR * busyDatabases.getOrDefault(replica.group(), 0));
-            TimeAccount account = open(database, now - nanos);
+        int divisor = Math.max(
+                creditMillis > 0 ? CREDITS_SHARE_DIVISOR : SHARE_DIVISOR,
+                TOTAL_SHARE_DIVISOR * busyDatabases.getOrDefault(replica.group(), 0));
+        return change(database, nanos, (account, now) -> {
             account.hasCredits = creditMillis > 0;
             account.replica = replica;
+            if (hasNeighbour) {
+                account.stalledNanos = Math.min(stalledNanos, quietNanos);
+            }
             account.charge(nanos, hasNeighbour ? nanos * divisor : 0, creditCost, now);
             long meanNanos = nanos / Math.max(1, writes);
             if (writes > 0) {
@@ -153,17 +166,46 @@ public final class TimeBudgets {
             }
             var _ = account.update(now);
             return new TimeAccounts.Debt(database, meanNanos, account.shareNanos(now), account.creditNanos(now));
+        });
+    }
+
+    private interface Change<T> {
+        T apply(TimeAccount account, long nowNanos);
+    }
+
+    /** Changes an account under its monitor. If there is none, one is opened as of this long ago. */
+    private <T> T change(int database, long agoNanos, Change<T> change) {
+        TimeAccount account = accounts.get(database);
+        while (true) {
+            if (account != null) {
+                synchronized (account) {
+                    if (!account.isClosed) {
+                        return change.apply(account, nanoClock.getAsLong());
+                    }
+                }
+            }
+            account = open(database, agoNanos);
         }
     }
 
-    private TimeAccount open(int database, long sinceNanos) {
+    private synchronized TimeAccount open(int database, long agoNanos) {
         TimeAccount account = accounts.get(database);
         if (account == null) {
-            account = new TimeAccount(database, sinceNanos);
+            account = new TimeAccount(database, nanoClock.getAsLong() - agoNanos);
             accounts.put(database, account);
             open.add(account);
         }
         return account;
+    }
+
+    private synchronized void closeIfSettled(TimeAccount account) {
+        synchronized (account) {
+            if (!account.isClosed && account.isSettled(nanoClock.getAsLong())) {
+                account.isClosed = true;
+                var _ = accounts.remove(account.database);
+                open.remove(account);
+            }
+        }
     }
 
     /**
@@ -171,14 +213,14 @@ public final class TimeBudgets {
      *
      * @param own this node's replica of that group, if it has one
      */
-    public synchronized void adopt(TimeAccounts.Debt debt, @Nullable Replica own) {
-        long now = nanoClock.getAsLong();
-        TimeAccount account = open(debt.database(), now);
-        account.hasCredits = creditMillis(debt.database()) > 0;
-        account.replica = own;
-        account.raiseTo(debt.shareNanos(), debt.creditNanos(), now);
-        account.observe(debt.commandNanos());
-        var _ = account.update(now);
+    public void adopt(TimeAccounts.Debt debt, @Nullable Replica own) {
+        var _ = change(debt.database(), 0, (account, now) -> {
+            account.hasCredits = creditMillis(debt.database()) > 0;
+            account.replica = own;
+            account.raiseTo(debt.shareNanos(), debt.creditNanos(), now);
+            account.observe(debt.commandNanos());
+            return account.update(now);
+        });
     }
 
     /** Records how long a command took on the leader. If it was slow, later calls of it may have to wait. */
@@ -207,7 +249,7 @@ public final class TimeBudgets {
         if (account == null || !account.mayHaveToWait) {
             return 0;
         }
-        synchronized (this) {
+        synchronized (account) {
             return account.update(nanoClock.getAsLong());
         }
     }
@@ -226,14 +268,14 @@ public final class TimeBudgets {
 
     /**
      * How much of its database's {@link #WINDOW} a command takes while it is in flight; 0 if it is not paced. Otherwise
-     * all
-     * clients that start together, or waited for a debt, would be admitted before the first is charged. Lock-free.
+     * all clients that start together, or waited for a debt, would be admitted before the first is charged. A script
+     * takes all of it until one has been timed. Lock-free.
      */
     public int weight(int database, Spec command) {
         TimeAccount account = accounts.get(database);
         boolean hasCredits = account == null ? runsOthers(command) && creditMillis(database) > 0 : account.hasCredits;
         if (hasCredits && runsOthers(command)) {
-            return account != null && account.hasRunScripts ? account.weight : UNKNOWN_WEIGHT;
+            return account != null && account.hasRunScripts ? account.weight : WINDOW;
         }
         if (account != null && account.isBusy && (hasCredits || account.slowCommands.contains(command.id()))) {
             return account.weight;
@@ -254,31 +296,39 @@ public final class TimeBudgets {
     }
 
     /** Updates the accounts, and drops the settled ones. Call about once a second. */
-    public synchronized void tick() {
-        long now = nanoClock.getAsLong();
-        busyDatabases.clear();
+    public void tick() {
+        Map<String, Integer> busy = new HashMap<>();
         for (TimeAccount account : open) {
-            account.hasCredits = creditMillis(account.database) > 0;
-            var _ = account.update(now);
-            if (account.isSettled(now)) {
-                var _ = accounts.remove(account.database);
-            } else if (account.replica != null && account.fillsShare(now)) {
-                busyDatabases.merge(account.replica.group(), 1, Integer::sum);
+            boolean isSettled;
+            synchronized (account) {
+                long now = nanoClock.getAsLong();
+                account.hasCredits = creditMillis(account.database) > 0;
+                var _ = account.update(now);
+                isSettled = account.isSettled(now);
+                if (account.replica != null && account.fillsShare(now)) {
+                    busy.merge(account.replica.group(), 1, Integer::sum);
+                }
+            }
+            if (isSettled) {
+                closeIfSettled(account);
             }
         }
-        open.removeIf(account -> accounts.get(account.database) == null);
+        busyDatabases = Map.copyOf(busy);
     }
 
-    /** The databases that took time on this node and had to wait within the last minute. */
-    public synchronized List<Throttled> throttled() {
-        long now = nanoClock.getAsLong();
+    /** The databases that took time on this node and had to wait within the last minute, in order of id. */
+    public List<Throttled> throttled() {
         List<Throttled> all = new ArrayList<>();
         for (TimeAccount account : open) {
-            if (account.replica != null && account.usedNanos > 0 && account.wasThrottledRecently(now)) {
-                all.add(new Throttled(
-                        account.database, account.replica.group(), account.usedNanos, now - account.sinceNanos));
+            synchronized (account) {
+                long now = nanoClock.getAsLong();
+                if (account.replica != null && account.usedNanos > 0 && account.wasThrottledRecently(now)) {
+                    all.add(new Throttled(
+                            account.database, account.replica.group(), account.usedNanos, now - account.sinceNanos));
+                }
             }
         }
+        all.sort(Comparator.comparingInt(Throttled::database));
         return all;
     }
 

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * and one for pending reads, which pile up while the group has no leader. Confined to the event loop.
  *
  * <p>It also keeps the leader's queue fair. Batches mix databases and must stay in order, so the leader cannot reorder
- * them. Instead a database's sessions wait here while it has its {@linkplain TimeBudgets#WINDOW window} in flight, and
- * a
- * database that has little in flight is admitted even if another has filled the budget.
+ * them. Instead a database's sessions wait here while it has its {@linkplain TimeBudgets#WINDOW window} in flight,
+ * and a database that has little in flight is admitted even if another has filled the budget.
  */
 public final class BufferBudget {
     /**
@@ -37,7 +36,7 @@ public final class BufferBudget {
     private long bytes;
     private int commands;
 
-    // Only databases with unanswered commands. Consecutive commands usually have the same one.
+    // Only databases with unanswered commands, and the last one, which the next command usually has too.
     private final Map<Integer, Share> shares = new HashMap<>();
     private @Nullable Share last;
 
@@ -58,9 +57,18 @@ public final class BufferBudget {
 
     private @Nullable Share find(int database) {
         if (last == null || last.database != database) {
+            if (last != null && last.commands == 0) {
+                shares.remove(last.database);
+            }
             last = shares.get(database);
         }
         return last;
+    }
+
+    /** Whether a database's paced commands must wait. */
+    public boolean isWindowFull(int database) {
+        Share share = find(database);
+        return share != null && isFull(share, TimeBudgets.WINDOW, WINDOW_BYTES);
     }
 
     /**
@@ -119,10 +127,7 @@ public final class BufferBudget {
             share.bytes -= size;
             share.commands -= answered;
             share.weight -= weight;
-            if (share.commands == 0) {
-                shares.remove(database);
-                last = null;
-            }
+
             if (share.waiting != null && !isFull(share, TimeBudgets.WINDOW / 2 + 1, WINDOW_BYTES / 2)) {
                 resume(share.waiting);
             }

@@ -51,17 +51,19 @@ final class InflightBatch {
     String reason = "";
     // The size on the wire.
     long bytes;
-    // What each run of commands of one database holds of the buffer's budget until the batch is answered.
-    private final List<Held> held = new ArrayList<>(1);
+    // What the last run of commands of one database holds of the buffer's budget until the batch is answered.
+    private @Nullable Held held;
 
     private static final class Held {
         final int database;
+        final @Nullable Held earlier;
         int commands;
         int weight;
         long heapBytes;
 
-        Held(int database) {
+        Held(int database, @Nullable Held earlier) {
             this.database = database;
+            this.earlier = earlier;
         }
     }
 
@@ -73,10 +75,10 @@ final class InflightBatch {
 
     /** Acquires the budget for one more command. */
     void acquire(BufferBudget budget, int database, long heapBytes, int weight) {
-        if (held.isEmpty() || held.getLast().database != database) {
-            held.add(new Held(database));
+        if (held == null || held.database != database) {
+            held = new Held(database, held);
         }
-        Held run = held.getLast();
+        Held run = held;
         run.commands++;
         run.weight += weight;
         run.heapBytes += heapBytes;
@@ -84,7 +86,9 @@ final class InflightBatch {
     }
 
     void release(BufferBudget budget) {
-        held.forEach(run -> budget.release(run.database, run.commands, run.weight, run.heapBytes));
+        for (Held run = held; run != null; run = run.earlier) {
+            budget.release(run.database, run.commands, run.weight, run.heapBytes);
+        }
     }
 
     /** Reports the run times of the timed items to their clients. */

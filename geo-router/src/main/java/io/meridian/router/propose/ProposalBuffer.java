@@ -9,7 +9,6 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.entry.CommandCodec;
-import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.notify.Effects.Name;
@@ -54,6 +53,7 @@ public final class ProposalBuffer {
     private final BlockedClients blockedClients;
     private final Counters counters;
     private final TimeBudgets timeBudgets;
+    private final TimeAccounts accounts;
     private final GroupRoute route;
     private final long origin;
     private final ArrayDeque<InflightBatch> batches = new ArrayDeque<>();
@@ -89,6 +89,7 @@ public final class ProposalBuffer {
         this.blockedClients = blockedClients;
         this.counters = counters;
         this.timeBudgets = timeBudgets;
+        this.accounts = timeBudgets.accountsOf(route::localReplica);
         this.origin = loop.origin(route.ordinal());
     }
 
@@ -287,8 +288,7 @@ public final class ProposalBuffer {
         int ticket = ++batch.ticket;
         BatchCallback callback = new BatchCallback(batch, ticket, target);
         if (target.equals(context.self())) {
-            Replica own = route.localReplica();
-            batch.batch.accounts(own == null ? TimeAccounts.NONE : timeBudgets.accountsOf(own));
+            batch.batch.accounts(accounts);
             route.submit(batch.batch, callback);
             // Wake clients only after submitting the batch, so that their attempts cannot overtake it and find nothing.
             batch.blockedKeys.forEach(name -> blockedClients.wakeEarly(route.name(), name));

@@ -19,6 +19,7 @@ import io.meridian.router.consistency.LastRead;
 import io.meridian.router.consistency.MinIndexes;
 import io.meridian.router.consistency.ReadConsistency;
 import io.meridian.router.propose.BatchClient;
+import io.meridian.router.propose.BufferBudget;
 import io.meridian.router.propose.ProposalBuffer;
 import io.meridian.router.propose.ProposalBuffers;
 import io.meridian.router.pubsub.PubSub;
@@ -73,7 +74,9 @@ public final class Writes implements BatchClient {
     /** Whether the proposal buffer has space. If not, the session is resumed when it has. */
     public boolean hasCapacity(Spec command) {
         int database = login.databaseId();
-        return proposalBuffer().budget().admits(backpressure, database, timeBudgets.weight(database, command) > 0);
+        BufferBudget budget = proposalBuffer().budget();
+        return budget.admits(
+                backpressure, database, budget.isWindowFull(database) && timeBudgets.weight(database, command) > 0);
     }
 
     /** Accepts a write; returns false if there is no buffer space for it. */

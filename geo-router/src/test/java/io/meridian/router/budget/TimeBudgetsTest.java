@@ -10,6 +10,8 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.TimeLimits;
 import io.meridian.router.testing.EngineReplica;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -113,14 +115,14 @@ final class TimeBudgetsTest {
     }
 
     @Test
-    void scriptsOfADatabaseWithCreditsAreSentTwoAtATimeUntilTheyProveFast() {
+    void scriptsOfADatabaseWithCreditsAreSentOneAtATimeUntilTheyProveFast() {
         giveCredits(10_000);
         Spec eval = spec("EVAL", "return 1", "0");
-        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW / 2);
+        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW);
 
         var _ = budgets.accountsOf(replica).charge(0, new TimeAccounts.Use(10_000, 2, 0, 0));
         budgets.answered(0, spec("SET", "k", "v"));
-        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW / 2);
+        assertThat(budgets.weight(0, eval)).isEqualTo(TimeBudgets.WINDOW);
         budgets.answered(0, eval);
 
         assertThat(budgets.weight(0, eval)).isOne();
@@ -147,5 +149,30 @@ final class TimeBudgetsTest {
         nanos.addAndGet(1_001 * MILLI);
 
         assertThat(budgets.waitNanos(0)).isZero();
+    }
+
+    @Test
+    void neighbourThatWaitsBehindABurstDoesNotCountAsIdle() {
+        giveCredits(60_000);
+        TimeAccounts leader = budgets.accountsOf(replica);
+        for (int i = 0; i < 40; i++) {
+            replica.otherWroteAgo(nanos.addAndGet(100 * MILLI));
+            var _ = leader.charge(0, new TimeAccounts.Use(100 * MILLI, 1, 100 * MILLI, 1));
+        }
+
+        // Six times the four seconds, less the time that has passed and the burst.
+        assertThat(budgets.waitNanos(0)).isEqualTo(19_000 * MILLI);
+    }
+
+    @Test
+    void chargingAnOpenAccountTakesNoNodeWideLock() throws Exception {
+        giveCredits(10_000);
+        run(1);
+
+        synchronized (budgets) {
+            CompletableFuture.runAsync(() -> run(1), Thread.ofPlatform()::start).get(30, TimeUnit.SECONDS);
+        }
+
+        assertThat(budgets.chargedNanos()).isEqualTo(2 * MILLI);
     }
 }

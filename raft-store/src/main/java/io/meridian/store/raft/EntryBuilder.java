@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
 /** Serializes a leader's log entries, reusing one buffer. One thread at a time. */
 public final class EntryBuilder {
     private final EntryWriter writer = new EntryWriter();
+    // The databases for which the entry has a ScriptLimit.
+    private final Set<Integer> limited = new HashSet<>();
     private final MemoryBudget memory;
     private final RandomGenerator random;
     private final Evictions evictions;
@@ -102,7 +104,7 @@ public final class EntryBuilder {
 
     /** Adds the limits that differ from the defaults, so that all replicas stop a script at the same step. */
     private void addScriptLimits(Proposal proposal) {
-        Set<Integer> seen = new HashSet<>();
+        limited.clear();
         int last = -1;
         for (PendingBatch waiting : proposal.batches) {
             TimeAccounts accounts = waiting.batch.accounts();
@@ -110,10 +112,10 @@ public final class EntryBuilder {
                 continue; // the node's own commands
             }
             for (CommandBatch.Item item : waiting.batch.items()) {
-                if (item.database() != last && seen.add(item.database())) {
+                if (item.database() != last) {
                     long steps = accounts.scriptSteps(item.database());
                     boolean isOverdrawn = accounts.isOverdrawn(item.database());
-                    if (steps != 0 || isOverdrawn) {
+                    if ((steps != 0 || isOverdrawn) && limited.add(item.database())) {
                         writer.add(new Section.ScriptLimit(item.database(), steps, isOverdrawn));
                     }
                 }
