@@ -40,6 +40,10 @@ public class ReadExecution implements Execution {
     private static final Reply.Failure READ_ONLY =
             new Reply.Failure("ERR Write commands are not allowed from read-only scripts.");
 
+    /** Only reads are skipped at the step limit: skipping writes would apply half of a transaction. */
+    private static final Reply.Failure READS_TOO_LONG = new Reply.Failure(
+            "ERR the reads before this one took too long: it was not run, send fewer in a transaction");
+
     private static final Reply.Failure NOT_IMPORTED = new Reply.Failure("ERR an import takes no such command");
     private static final Reply.Failure CROSS_GROUP =
             FailureKind.CROSSREGION.failure("Script attempted to access keys that have another home");
@@ -125,7 +129,10 @@ public class ReadExecution implements Execution {
         Command command = commands.requireAgain(line);
         return switch (command) {
             // Each read gets its own view, and so its own random seed.
-            case Command.Read read -> budget.replicated(read.parser().parseAgain(line), keys.numbered(number));
+            case Command.Read read ->
+                keys.scriptWork().exceedsStepLimit(keys.workUnits())
+                        ? READS_TOO_LONG
+                        : budget.replicated(read.parser().parseAgain(line), keys.numbered(number));
             case Command.Write write ->
                 budget.written(write(write.spec(), number, () -> write.parser().parseAgain(line)));
             case Command.Local _ ->

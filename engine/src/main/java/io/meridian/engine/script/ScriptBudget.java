@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Steps are counted identically on all replicas, regardless of which scripts a replica has already compiled.
  *
  * <p>A database may have a step limit of its own. Then all its commands in the entry, scripts or not, may do as much
- * work as ten scripts at that limit, and the rest are refused.
+ * work as ten scripts at that limit, and the rest are refused. Its scripts are refused sooner after runaway ones.
  */
 public final class ScriptBudget {
     /**
@@ -93,10 +93,16 @@ public final class ScriptBudget {
         // The steps that finished items have executed. Compilation is left out, because it is charged far above its
         // cost.
         long work;
+        // The steps of scripts that were stopped at the limit.
+        long runawaySteps;
 
         void open(int id) {
             database = id;
             limit = DatabaseIds.isCreated(id) ? CREATED_SCRIPT_STEPS : 0;
+        }
+
+        long itemWorkMax() {
+            return limit == 0 ? Long.MAX_VALUE : Math.max(WORK_MIN, limit);
         }
 
         long workMax() {
@@ -117,6 +123,7 @@ public final class ScriptBudget {
         first.isOverdrawn = false;
         first.steps = 0;
         first.work = 0;
+        first.runawaySteps = 0;
         account = first;
         others = null;
         compiled = null;
@@ -197,9 +204,14 @@ public final class ScriptBudget {
         return account.isOverdrawn || account.work >= account.workMax();
     }
 
+    /** Whether this many work units exceed what the reads of one transaction may do under the step limit. */
+    public boolean exceedsStepLimit(long units) {
+        return units > account.itemWorkMax() / ELEMENT_STEPS;
+    }
+
     /** Whether the scripts of further commands must be skipped. */
     public boolean isSpent() {
-        return account.steps >= STEPS_MAX;
+        return account.steps >= STEPS_MAX || account.runawaySteps >= account.itemWorkMax();
     }
 
     /** Throws if earlier scripts have spent the budget; call before running or loading a script. */
@@ -238,6 +250,9 @@ public final class ScriptBudget {
     /** Charges the steps that a script executed. */
     public void chargeRun(long count) {
         itemSteps += count;
+        if (count >= scriptStepsMax()) {
+            account.runawaySteps += count;
+        }
         charge(count);
     }
 

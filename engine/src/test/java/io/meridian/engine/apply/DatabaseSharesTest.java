@@ -11,9 +11,12 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.testing.Batches;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,8 @@ import org.junit.jupiter.api.Test;
 final class DatabaseSharesTest {
     private static final int NOISY = 0;
     private static final int NEIGHBOUR = 1;
+    private static final Section DEFAULT_LIMIT =
+            new Section.ScriptLimit(NOISY, ScriptBudget.CREATED_SCRIPT_STEPS, false);
     private static final String COUNT = "local n = 0 for i = 1, ARGV[1] do n = n + 1 end return n";
 
     private final GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_3);
@@ -72,6 +77,43 @@ final class DatabaseSharesTest {
         assertThat(replies.subList(0, 10)).doesNotContain(ScriptBudget.EXHAUSTED);
         assertThat(replies.subList(10, 30)).containsOnly(ScriptBudget.EXHAUSTED);
         assertThat(replies.subList(30, 32)).containsOnly(Reply.ONE);
+    }
+
+    @Test
+    void aRunawayScriptAtTheDefaultLimitEndsOnlyItsDatabasesScriptsInTheEntry() {
+        add(NOISY, "EVAL", "while true do end", "0");
+        add(NOISY, "EVAL", "redis.call('set', 'k', 'x') while true do end", "0");
+        add(NOISY, "SET", "k", "v", "NX");
+        add(NEIGHBOUR, "EVAL", "return 1", "0");
+
+        assertThat(run(DEFAULT_LIMIT)).endsWith(ScriptBudget.SPENT, Reply.OK, Reply.ONE);
+        add(NOISY, "EVAL", "return 1", "0");
+        assertThat(run(DEFAULT_LIMIT)).containsExactly(Reply.ONE);
+    }
+
+    @Test
+    void aFullEntryOfScriptsThatFinishIsNotRefused() {
+        for (int i = 0; i < CommandBatch.COMMANDS_MAX; i++) {
+            add(NOISY, "EVAL", COUNT, "0", "10000");
+        }
+
+        assertThat(run(DEFAULT_LIMIT)).containsOnly(Reply.Int.of(10_000));
+    }
+
+    @Test
+    void aTransactionSkipsReadsAtTheStepLimitAndAppliesAllItsWrites() {
+        add(NOISY, "EVAL", "for i = 1, 10000 do redis.call('set', i, i) end", "0");
+        var _ = run();
+        List<Transaction.Step> steps =
+                new ArrayList<>(Collections.nCopies(400, new Transaction.Queued(0, Args.of("KEYS", "none*"))));
+        steps.add(new Transaction.Queued(0, Args.of("INCR", "n")));
+        batch.transaction(NOISY, new Transaction(List.of(), steps), false);
+
+        List<Reply> replies = ((Reply.Array) run(DEFAULT_LIMIT).getFirst()).items();
+
+        assertThat(replies.getFirst()).isInstanceOf(Reply.Array.class);
+        assertThat(replies.get(399)).asString().contains("the reads before this one took too long");
+        assertThat(replies.getLast()).isEqualTo(Reply.ONE);
     }
 
     @Test
