@@ -20,10 +20,13 @@ public final class Activity {
     private static final int PAGE_BITS = 3;
     private static final int PAGE_SLOTS = 1 << PAGE_BITS;
 
-    // Allocated on first use, because a database uses few slots. Each page has its counts, then their values at the
-    // last
-    // drain. The table is copied on write.
-    private volatile @Nullable AtomicLongArray[] pages = new @Nullable AtomicLongArray[0];
+    private static final @Nullable AtomicLongArray[] NO_PAGES = new @Nullable AtomicLongArray[0];
+
+    // Allocated on first use, because a database uses few slots, and released when it is idle. Each page has its
+    // counts, then their values at the last drain. The table is copied on write, under the monitor.
+    private volatile @Nullable AtomicLongArray[] pages = NO_PAGES;
+    // The table that the last drain released. It is drained once more, because the loop may have been counting in it.
+    private @Nullable AtomicLongArray[] retired = NO_PAGES;
     private final Sampler reads = new Sampler(ActivityCounts.READ_NANOS, ActivityCounts.READ_BUCKETS);
     private final Sampler writes = new Sampler(ActivityCounts.WRITE_NANOS, ActivityCounts.WRITE_BUCKETS);
 
@@ -71,7 +74,7 @@ public final class Activity {
         page.setOpaque(position, page.getPlain(position) + amount);
     }
 
-    private AtomicLongArray addPage(int index) {
+    private synchronized AtomicLongArray addPage(int index) {
         AtomicLongArray page = new AtomicLongArray(2 * PAGE_SLOTS);
         @Nullable AtomicLongArray[] all = Arrays.copyOf(pages, Math.max(pages.length, index + 1));
         all[index] = page;
@@ -104,9 +107,29 @@ public final class Activity {
         };
     }
 
-    /** Adds the counts since the last drain, which are all in slots after {@link ActivityCounts#MISSES}. */
-    void drainTo(ActivityCounts.Builder counts) {
-        @Nullable AtomicLongArray[] all = pages;
+    /** Whether it has counters allocated. */
+    synchronized boolean hasPages() {
+        return pages.length > 0 || retired.length > 0;
+    }
+
+    /** The counts since the last drain. If there are none, the counters are released. */
+    synchronized ActivityCounts drain() {
+        if (!hasPages()) {
+            return ActivityCounts.NONE;
+        }
+        ActivityCounts counts = drain(retired).plus(drain(pages));
+        retired = NO_PAGES;
+        if (counts.isEmpty()) {
+            retired = pages;
+            pages = NO_PAGES;
+        }
+        reads.stride = 1;
+        writes.stride = 1;
+        return counts;
+    }
+
+    private static ActivityCounts drain(@Nullable AtomicLongArray[] all) {
+        ActivityCounts.Builder counts = new ActivityCounts.Builder();
         for (int index = 0; index < all.length; index++) {
             AtomicLongArray page = all[index];
             for (int position = 0; page != null && position < PAGE_SLOTS; position++) {
@@ -118,7 +141,6 @@ public final class Activity {
                 }
             }
         }
-        reads.stride = 1;
-        writes.stride = 1;
+        return counts.build();
     }
 }

@@ -68,8 +68,7 @@ public final class Traffic {
                 .add(ActivityCounts.WRITES, now.writeCommands - drained.writeCommands)
                 .add(ActivityCounts.OTHERS, now.otherCommands - drained.otherCommands);
         drained = now;
-        activity.drainTo(counts);
-        return counts.build();
+        return counts.build().plus(activity.drain());
     }
 
     private static void add(AtomicLong count, long delta) {
