@@ -55,6 +55,9 @@ final class AdoptionIT {
                 assertThat(operator.refusal(NODE, "adopt-database?name=nothing&owner=ops"))
                         .contains("no such database");
                 assertThat(client.run("GET k")).isEqualTo("kept");
+                assertThat(client.run("CONFIG SET maxclients 1")).contains("ERR");
+                assertThat(client.run("INFO everything")).doesNotContain("cmdstat_");
+                assertThat(client.run("LATENCY HISTOGRAM")).doesNotContain("calls");
             }
             assertThat(tenants.on(NODE)
                             .tokensOf(tenants.on(NODE).list("ops").getFirst())
