@@ -70,7 +70,7 @@ public final class ActivityRecorder {
 
     /**
      * @param clock the cluster's agreed wall clock, in milliseconds
-     * @param bytesMax the memory for the closed intervals of all resolutions
+     * @param bytesMax the memory for the intervals of all resolutions
      */
     public ActivityRecorder(Router router, Store store, LongSupplier clock, long bytesMax, Executor background) {
         this.router = router;

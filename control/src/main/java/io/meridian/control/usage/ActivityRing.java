@@ -3,6 +3,7 @@ package io.meridian.control.usage;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
 import io.meridian.proto.ActivityInterval;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,9 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's activity samples at one resolution, for a limited time and in limited memory. Not thread-safe.
@@ -21,37 +23,75 @@ import java.util.TreeMap;
  * dropped for all databases at once.
  */
 final class ActivityRing {
-    /** The heap bytes of a closed interval without its arrays' contents. */
+    /** The heap bytes of an encoded interval without its arrays' contents. */
     private static final int INTERVAL_BYTES = 96;
+
+    /** Beyond this many samples, the open interval's are encoded, which takes a tenth of the memory. */
+    private static final int UNPACKED_MAX = 256;
 
     private final int stepSeconds;
     private final long lengthSeconds;
     private final long bytesMax;
-    private final Deque<Closed> closed = new ArrayDeque<>();
+    private final Deque<Packed> closed = new ArrayDeque<>();
     private long bytes;
     private NavigableMap<Integer, ActivitySample> open = new TreeMap<>();
+    // The earlier samples of the open interval.
+    private Packed packed;
     private long openSecond;
     private long sinceSecond;
 
     /** An interval's encoded samples. Those of {@code databases[i]}, which ascend, end at {@code ends[i]}. */
-    private static final class Closed {
+    private static final class Packed {
         final long startSecond;
-        final int[] databases;
-        final int[] ends;
-        final byte[] samples;
+        private final int[] databases;
+        private final int[] ends;
+        private final byte[] samples;
 
-        Closed(long startSecond, NavigableMap<Integer, ActivitySample> all) {
+        Packed(long startSecond) {
+            this(startSecond, new int[0], new int[0], new byte[0]);
+        }
+
+        private Packed(long startSecond, int[] databases, int[] ends, byte[] samples) {
             this.startSecond = startSecond;
-            this.databases = new int[all.size()];
-            this.ends = new int[all.size()];
-            ByteWriter out = new ByteWriter(256);
-            int position = 0;
-            for (Map.Entry<Integer, ActivitySample> one : all.entrySet()) {
-                one.getValue().writeTo(out);
-                databases[position] = one.getKey();
-                ends[position++] = out.length();
+            this.databases = databases;
+            this.ends = ends;
+            this.samples = samples;
+        }
+
+        /** The same interval with later samples added. */
+        Packed plus(NavigableMap<Integer, ActivitySample> later) {
+            int[] all = IntStream.concat(
+                            Arrays.stream(databases), later.keySet().stream().mapToInt(Integer::intValue))
+                    .sorted()
+                    .distinct()
+                    .toArray();
+            int[] allEnds = new int[all.length];
+            ByteWriter out = new ByteWriter(samples.length + 256);
+            for (int position = 0; position < all.length; position++) {
+                writeTo(out, all[position], later.get(all[position]));
+                allEnds[position] = out.length();
             }
-            this.samples = out.toArray();
+            return new Packed(startSecond, all, allEnds, out.toArray());
+        }
+
+        /** Appends a database's sample, combined with a later one; nothing if it has neither. */
+        void writeTo(ByteWriter out, int database, @Nullable ActivitySample later) {
+            Bytes own = sampleOf(database);
+            if (later == null) {
+                out.raw(own.array(), own.offset(), own.length());
+            } else {
+                (own.isEmpty() ? later : ActivitySample.decoded(own).followedBy(later)).writeTo(out);
+            }
+        }
+
+        /** Empty if the database has no sample. */
+        Bytes sampleOf(int database) {
+            int position = Arrays.binarySearch(databases, database);
+            if (position < 0) {
+                return Bytes.EMPTY;
+            }
+            int start = position == 0 ? 0 : ends[position - 1];
+            return Bytes.of(samples, start, ends[position] - start);
         }
 
         long bytes() {
@@ -65,6 +105,7 @@ final class ActivityRing {
         this.bytesMax = bytesMax;
         this.openSecond = startOf(nowSecond);
         this.sinceSecond = nowSecond;
+        this.packed = new Packed(openSecond);
     }
 
     int stepSeconds() {
@@ -85,20 +126,25 @@ final class ActivityRing {
         open.merge(database, sample, ActivitySample::followedBy);
     }
 
-    /** Closes the open interval if the clock has left it, in either direction. */
+    /** Closes the open interval if the clock has left it, in either direction, and keeps within the memory limit. */
     void advance(long nowSecond) {
-        if (startOf(nowSecond) == openSecond) {
-            return;
-        }
-        if (!open.isEmpty()) {
-            closed.add(new Closed(openSecond, open));
-            bytes += closed.getLast().bytes();
+        boolean isOver = startOf(nowSecond) != openSecond;
+        if (open.size() > (isOver ? 0 : UNPACKED_MAX)) {
+            packed = packed.plus(open);
             open = new TreeMap<>();
         }
-        openSecond = startOf(nowSecond);
+        if (isOver) {
+            if (packed.databases.length > 0) {
+                closed.add(packed);
+                bytes += packed.bytes();
+            }
+            openSecond = startOf(nowSecond);
+            packed = new Packed(openSecond);
+        }
         while (!closed.isEmpty()
-                && (bytes > bytesMax || Math.abs(openSecond - closed.getFirst().startSecond) > lengthSeconds)) {
-            Closed oldest = closed.removeFirst();
+                && (bytes + packed.bytes() > bytesMax
+                        || Math.abs(openSecond - closed.getFirst().startSecond) > lengthSeconds)) {
+            Packed oldest = closed.removeFirst();
             bytes -= oldest.bytes();
             sinceSecond = Math.min(nowSecond, oldest.startSecond + stepSeconds);
         }
@@ -107,26 +153,23 @@ final class ActivityRing {
     /** A database's intervals that start at or after a time, oldest first. */
     List<ActivityInterval> intervalsOf(int database, long fromSecond) {
         List<ActivityInterval> found = new ArrayList<>();
-        for (Closed interval : closed) {
-            int position = interval.startSecond < fromSecond ? -1 : Arrays.binarySearch(interval.databases, database);
-            if (position >= 0) {
-                int start = position == 0 ? 0 : interval.ends[position - 1];
-                found.add(interval(interval.startSecond, interval.samples, start, interval.ends[position] - start));
+        for (Packed interval : closed) {
+            if (interval.startSecond >= fromSecond) {
+                addUnlessEmpty(found, interval.startSecond, interval.sampleOf(database));
             }
         }
-        ActivitySample current = open.get(database);
-        if (current != null) {
-            ByteWriter out = new ByteWriter(256);
-            current.writeTo(out);
-            found.add(interval(openSecond, out.array(), 0, out.length()));
-        }
+        ByteWriter current = new ByteWriter(256);
+        packed.writeTo(current, database, open.get(database));
+        addUnlessEmpty(found, openSecond, current.toBytes());
         return found;
     }
 
-    private static ActivityInterval interval(long startSecond, byte[] array, int offset, int length) {
-        return ActivityInterval.newBuilder()
-                .setStartSecond(startSecond)
-                .setSample(UnsafeByteOperations.unsafeWrap(array, offset, length))
-                .build();
+    private static void addUnlessEmpty(List<ActivityInterval> found, long startSecond, Bytes sample) {
+        if (!sample.isEmpty()) {
+            found.add(ActivityInterval.newBuilder()
+                    .setStartSecond(startSecond)
+                    .setSample(UnsafeByteOperations.unsafeWrap(sample.array(), sample.offset(), sample.length()))
+                    .build());
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.meridian.control.usage.ActivitySample.Commands;
+import io.meridian.engine.Bytes;
 import io.meridian.proto.NodeUsage;
 import io.meridian.router.stats.ActivityCounts;
 import io.meridian.router.stats.LatencyBuckets;
@@ -98,5 +99,27 @@ class TimeSeriesTest {
         assertThat(tight.intervalsOf(DATABASE, 0)).hasSizeBetween(10, 20);
         assertThat(tight.sinceSecond())
                 .isEqualTo(tight.intervalsOf(DATABASE, 0).getFirst().getStartSecond());
+    }
+
+    @Test
+    void theOpenIntervalOfManyDatabasesCountsTowardsTheLimitAndKeepsItsSums() {
+        ActivityRing ring = ring(10_000);
+        ring.add(DATABASE, reads(1, 1_000, 1));
+        ring.advance(START + 10);
+        for (int round = 0; round < 2; round++) {
+            for (int i = -500; i < 500; i++) {
+                ring.add(DATABASE + i, reads(1_000 + i, 1_000, 1));
+            }
+            ring.advance(START + 11);
+        }
+        ring.add(DATABASE, reads(7, 1_000, 1));
+
+        assertThat(ring.sinceSecond()).isEqualTo(START + 10);
+        assertThat(ring.intervalsOf(DATABASE, 0))
+                .extracting(interval -> ActivitySample.decoded(
+                                Bytes.of(interval.getSample().toByteArray()))
+                        .counts()
+                        .at(ActivityCounts.READS))
+                .containsExactly(2_007L);
     }
 }
