@@ -202,6 +202,9 @@ public final class ReplicaSleep implements Residency.Host {
             }
         });
         state.memory().publishSleepable(held);
+        if (held.residency().sleepingCount() > 0) {
+            node.warmUp(held.commands());
+        }
     }
 
     private boolean isIdle(Candidate candidate, long nowMillis) {

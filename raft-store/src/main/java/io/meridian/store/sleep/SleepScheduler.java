@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.sleep;
 
+import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.keyspace.Residency.Candidate;
 import io.meridian.engine.value.ValueTypes;
 import io.meridian.store.common.Callbacks;
@@ -59,6 +60,9 @@ public final class SleepScheduler {
     /** After a file could not be written, no database counts as able to sleep for this long. */
     private static final long FAILED_MILLIS = 5_000;
 
+    /** The decoder is not warmed up this soon after the start, when the processors are needed for the logs. */
+    private static final long WARM_UP_AFTER_MILLIS = 2_000;
+
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
@@ -92,6 +96,7 @@ public final class SleepScheduler {
     private final List<ReplicaSleep> replicas = new CopyOnWriteArrayList<>();
     private final ReentrantLock makingRoom = new ReentrantLock(true);
     private final AtomicBoolean isRelieving = new AtomicBoolean();
+    private final AtomicBoolean hasWarmedUp = new AtomicBoolean();
     // The bytes of the databases that are being loaded.
     private final AtomicLong reservedBytes = new AtomicLong();
     private volatile IntFunction<SleepRule> rules = _ -> SleepRule.NEVER;
@@ -157,6 +162,13 @@ public final class SleepScheduler {
     /** The clock by which databases count as idle. */
     long millis() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - openedNanos);
+    }
+
+    /** Warms up the decoder in the background, once. Call it repeatedly while a database is asleep. */
+    void warmUp(CommandTable commands) {
+        if (!hasWarmedUp.get() && millis() >= WARM_UP_AFTER_MILLIS && hasWarmedUp.compareAndSet(false, true)) {
+            wakers.execute(() -> Callbacks.run(() -> DecoderWarmUp.run(commands, decoders)));
+        }
     }
 
     void add(ReplicaSleep replica) {
