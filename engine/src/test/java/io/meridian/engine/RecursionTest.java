@@ -68,6 +68,7 @@ class RecursionTest {
             entry("ReplyCodec", REPLY),
             entry("RetainedReply", REPLY),
             entry("ReplySize", REPLY),
+            entry("DueHeap", "a binary heap of an int-sized list is at most 31 levels deep"),
             entry("CommandReplies", ONCE),
             entry("JsonBuilder", ONCE),
             entry("RdbReader", ONCE));
