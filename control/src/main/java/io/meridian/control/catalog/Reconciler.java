@@ -172,7 +172,6 @@ public final class Reconciler implements AutoCloseable {
         // A deletion that is under way gets its time, so that its hooks do not run twice at once.
         IntConsumer held =
                 id -> schedule(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
-        List<GroupView> views = groups.views();
         Set<String> existing = groups.topology().groups().stream()
                 .map(known -> known.id().toString())
                 .collect(Collectors.toSet());
@@ -180,7 +179,7 @@ public final class Reconciler implements AutoCloseable {
             if (records.known(id)
                     .filter(known -> known.hash() == hash
                             && existing.contains(
-                                    groups.layoutOf(known.database(), views).main()))
+                                    groups.layoutOf(known.database()).main()))
                     .isEmpty()) {
                 held.accept(id);
             }
@@ -192,18 +191,18 @@ public final class Reconciler implements AutoCloseable {
                 .ifPresent(route -> route.view().ownerships().keySet().stream()
                         .filter(records::isGone)
                         .forEach(held::accept));
-        checkMissing(group, hashes.keySet(), existing, views);
+        checkMissing(group, hashes.keySet(), existing);
     }
 
     /** Finds the databases that a group should have opened, or that no group has. */
-    private void checkMissing(String group, Set<Integer> open, Set<String> existing, List<GroupView> views) {
+    private void checkMissing(String group, Set<Integer> open, Set<String> existing) {
         boolean reportsOrphans = group.equals(groups.metadataGroup());
         for (DatabaseRecords.Known known : records.known()) {
             int id = known.record().getId();
             if (open.contains(id) || pending.containsKey(id)) {
                 continue;
             }
-            Layout layout = groups.layoutOf(known.database(), views);
+            Layout layout = groups.layoutOf(known.database());
             if (known.record().getState() != State.ACTIVE || (reportsOrphans && !existing.contains(layout.main()))) {
                 schedule(id, Set.of(), GRACE_NANOS);
             } else if (layout.has(group)) {

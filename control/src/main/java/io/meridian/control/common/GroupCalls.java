@@ -8,7 +8,6 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
-import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -100,19 +99,7 @@ public final class GroupCalls {
 
     /** The newest layout of a database that this node knows, also while the database is not being served. */
     public Layout layoutOf(Database database) {
-        return layoutOf(database, views());
-    }
-
-    public Layout layoutOf(Database database, List<GroupView> views) {
-        Layout newest = topology().layoutOf(database);
-        // After a restore only the groups know of moves.
-        for (GroupView view : views) {
-            KeyOwnership ownership = view.ownerships().get(database.id());
-            if (ownership != null && ownership.layout().supersedes(newest)) {
-                newest = ownership.layout();
-            }
-        }
-        return newest;
+        return router.layouts().newestKnown(database, topology());
     }
 
     /** The time, by {@link System#nanoTime}, at which a request that starts now times out. */

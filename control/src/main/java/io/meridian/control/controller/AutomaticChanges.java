@@ -13,6 +13,7 @@ import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.proto.Change;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.Router;
+import io.meridian.router.route.Layouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,12 +25,12 @@ import java.util.stream.Stream;
 public final class AutomaticChanges {
     private final MetadataLoader loader;
     private final Router router;
-    private final KnownLayouts layouts;
+    private final Layouts layouts;
 
     public AutomaticChanges(MetadataLoader loader, Router router) {
         this.loader = loader;
         this.router = router;
-        this.layouts = new KnownLayouts(router);
+        this.layouts = router.layouts();
     }
 
     /**
@@ -41,7 +42,7 @@ public final class AutomaticChanges {
         ChangeKey key = ChangeKind.MOVE_DATABASE.of(database.name(), target);
         start(key, (edit, reports) -> {
             Topology now = reports.topology();
-            Layout from = layouts.of(database, now);
+            Layout from = layouts.newestRouted(database, now);
             requireUnchanged(source, from, reports);
             Group group = now.findGroup(target)
                     .filter(found -> found.admits(uuid) && !found.isStarting())
@@ -60,7 +61,7 @@ public final class AutomaticChanges {
     /** Starts changing the home and the regions of a database's dedicated group. No key is moved. */
     public void place(Database database, Group group, GroupSpec spec) throws RefusedException {
         start(ChangeKind.PLACE_GROUP.of(database.name(), spec.home(), spec.regions()), (edit, reports) -> {
-            requireUnchanged(group, layouts.of(database, reports.topology()), reports);
+            requireUnchanged(group, layouts.newestRouted(database, reports.topology()), reports);
             if (!group.home().equals(spec.home())) {
                 edit.moveHome(group.id(), spec.home(), reports::mayVote);
             }
@@ -110,7 +111,7 @@ public final class AutomaticChanges {
     /** Stores a database's layout in the topology if only its groups know of its last move. */
     public void recordLayout(Database database) {
         Topology now = loader.topology();
-        Layout known = layouts.of(database, now);
+        Layout known = layouts.newestRouted(database, now);
         if (!known.equals(now.layoutOf(database))) {
             var _ = loader.moves().replaceLayout(database, now.layoutOf(database), known);
         }

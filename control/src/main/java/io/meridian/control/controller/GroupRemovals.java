@@ -13,6 +13,7 @@ import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
 import io.meridian.metadata.UnknownName;
 import io.meridian.router.Router;
+import io.meridian.router.route.Layouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class GroupRemovals {
 
     private final MetadataLoader loader;
     private final Router router;
-    private final KnownLayouts layouts;
+    private final Layouts layouts;
     private final DatabaseSource source;
 
     /** Lists the databases that need a group. */
@@ -52,7 +53,7 @@ public final class GroupRemovals {
     public GroupRemovals(MetadataLoader loader, Router router, DatabaseSource source) {
         this.loader = loader;
         this.router = router;
-        this.layouts = new KnownLayouts(router);
+        this.layouts = router.layouts();
         this.source = source;
     }
 
@@ -153,7 +154,7 @@ public final class GroupRemovals {
             throws RefusedException {
         Topology before = reports.topology();
         List<Database> databases = source.current();
-        databases.forEach(database -> edit.recordLayout(database, layouts.of(database, before)));
+        databases.forEach(database -> edit.recordLayout(database, layouts.newestRouted(database, before)));
         Topology now = edit.now();
         return group -> {
             List<Database> held = databases.stream()

@@ -12,6 +12,7 @@ import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
+import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The {@code databases} operation: where databases are, or what the local replicas hold of them. */
-record LocationListing(Catalog catalog, KnownLayouts layouts, Store store, Supplier<Topology> topology)
+record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<Topology> topology)
         implements Operation {
     /** How many created databases are listed unless all are requested. */
     private static final int CREATED_MAX = 100;
@@ -95,7 +96,7 @@ record LocationListing(Catalog catalog, KnownLayouts layouts, Store store, Suppl
                 ? new Table("database", "prefix", "group", "home", "regions")
                 : new Table("database", "prefix", "group", "home");
         for (Database database : databases) {
-            Layout layout = layouts.of(database, now);
+            Layout layout = layouts.newestRouted(database, now);
             Map<Bytes, String> groups = new TreeMap<>(Map.of(Bytes.EMPTY, layout.main()));
             layout.prefixes().forEach(prefix -> groups.put(prefix.start(), prefix.group()));
             groups.forEach((prefix, name) -> {

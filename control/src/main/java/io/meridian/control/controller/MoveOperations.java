@@ -20,6 +20,7 @@ import io.meridian.proto.Change;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.Router;
+import io.meridian.router.route.Layouts;
 import io.meridian.store.Store;
 import java.util.Comparator;
 import java.util.List;
@@ -37,14 +38,14 @@ public final class MoveOperations {
     private final LocationListing listing;
     private final MetadataLoader loader;
     private final Store store;
-    private final KnownLayouts layouts;
+    private final Layouts layouts;
     private final TopologyChanges changes;
 
     public MoveOperations(MetadataLoader loader, Store store, Router router) {
         this.catalog = router.catalog();
         this.loader = loader;
         this.store = store;
-        this.layouts = new KnownLayouts(router);
+        this.layouts = router.layouts();
         this.listing = new LocationListing(catalog, layouts, store, loader::topology);
         this.changes = new TopologyChanges(loader);
     }
@@ -89,7 +90,7 @@ public final class MoveOperations {
                 throw new RefusedException("another operation is in progress: "
                         + inProgress.get().getDescription() + ". Wait for it, or see 'admin cancel-move'");
             }
-            Layout from = layouts.of(database, now);
+            Layout from = layouts.newestRouted(database, now);
             String source = from.groupOf(Bytes.of(prefix));
             String target = targetOf(to, database, source, from, replicaReports);
             if (!target.equals(source)) {

@@ -46,7 +46,7 @@ public record LayoutCheck(
     public List<Finding> findings() {
         List<Finding> found = new ArrayList<>();
         for (Database database : settledDatabases().toList()) {
-            Layout effective = newest(database);
+            Layout effective = layouts.newestKnown(database, topology.get());
             for (String group : effective.groups()) {
                 Replica replica = store.replica(group).orElse(null);
                 if (!exists(group)) {
@@ -69,12 +69,6 @@ public record LayoutCheck(
     /** The databases that are not moving. */
     private Stream<Database> settledDatabases() {
         return catalog.databases().stream().filter(database -> !moves.isMoving(database.id()));
-    }
-
-    private Layout newest(Database database) {
-        return store.replicas().stream()
-                .flatMap(replica -> layoutIn(replica, database).stream())
-                .reduce(layouts.now(database), (one, other) -> other.generation() > one.generation() ? other : one);
     }
 
     private static Optional<Layout> layoutIn(Replica replica, Database database) {

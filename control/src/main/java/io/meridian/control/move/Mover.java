@@ -3,7 +3,6 @@ package io.meridian.control.move;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
-import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.doctor.Finding;
 import io.meridian.control.move.CleanupQueue.Partition;
@@ -57,7 +56,6 @@ public final class Mover implements AutoCloseable {
     private final Store store;
     private final Router router;
     private final Layouts layouts;
-    private final KnownLayouts knownLayouts;
     private final InternalProposer proposer;
     private final MoveCoordinator moves;
     private final OldKeys oldKeys;
@@ -79,7 +77,6 @@ public final class Mover implements AutoCloseable {
 
     public Mover(Store store, Router router, MoveCoordinator moves) {
         this.catalog = router.catalog();
-        this.knownLayouts = new KnownLayouts(router);
         this.store = store;
         this.router = router;
         this.layouts = router.layouts();
@@ -119,7 +116,7 @@ public final class Mover implements AutoCloseable {
 
     private List<CleanupQueue.SettledDatabase> settledDatabases() {
         List<CleanupQueue.SettledDatabase> settledDatabases = new ArrayList<>();
-        for (int id : knownLayouts.movedDatabases(moves.topology())) {
+        for (int id : layouts.movedDatabases(moves.topology())) {
             Database database = catalog.find(id).orElse(null);
             if (database != null && !moves.isMoving(id)) {
                 settledDatabases.add(new CleanupQueue.SettledDatabase(

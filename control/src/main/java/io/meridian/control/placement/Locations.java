@@ -3,7 +3,6 @@ package io.meridian.control.placement;
 
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.controller.AutomaticChanges;
-import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.OnDemandGroups;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
@@ -16,6 +15,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.Relocation;
 import io.meridian.proto.PlacementRecord;
 import io.meridian.router.Router;
+import io.meridian.router.route.Layouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 public final class Locations {
     private final Supplier<Topology> topology;
-    private final KnownLayouts layouts;
+    private final Layouts layouts;
     private final OnDemandGroups groups;
 
     /**
@@ -41,7 +41,7 @@ public final class Locations {
 
     public Locations(Supplier<Topology> topology, Router router, OnDemandGroups groups) {
         this.topology = topology;
-        this.layouts = new KnownLayouts(router);
+        this.layouts = router.layouts();
         this.groups = groups;
     }
 
@@ -118,7 +118,8 @@ public final class Locations {
     }
 
     Optional<Group> mainGroupOf(DatabaseRecord record, Topology now) {
-        return now.findGroup(GroupId.parse(layouts.of(Database.of(record), now).main()));
+        return now.findGroup(
+                GroupId.parse(layouts.newestRouted(Database.of(record), now).main()));
     }
 
     /**

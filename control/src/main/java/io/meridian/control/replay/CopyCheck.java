@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
-import io.meridian.control.controller.KnownLayouts;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.move.SurvivingCopies;
 import io.meridian.engine.placement.Layout;
@@ -9,6 +8,7 @@ import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
+import io.meridian.router.route.Layouts;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostMoves;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class CopyCheck {
     private final Router router;
     private final MoveCoordinator moves;
     private final OutcomeCheck outcomes;
-    private final KnownLayouts layouts;
+    private final Layouts layouts;
     private final Map<Part, Layout> checkedAt = new HashMap<>();
     // The topology version at which all databases of a folder were last found to be checked.
     private final Map<LostFolder, Long> checkedVersions = new HashMap<>();
@@ -44,7 +44,7 @@ final class CopyCheck {
         this.router = router;
         this.moves = moves;
         this.outcomes = outcomes;
-        this.layouts = new KnownLayouts(router);
+        this.layouts = router.layouts();
     }
 
     /** Checks the selected databases of a folder now. */
@@ -52,7 +52,7 @@ final class CopyCheck {
         for (Map.Entry<Integer, LostMoves> own : folder.moves().entrySet()) {
             Optional<Database> database = catalog.find(own.getKey());
             if (database.isPresent() && selected.test(own.getKey())) {
-                check(folder, database.get(), own.getValue(), layouts.of(database.get(), moves.topology()));
+                check(folder, database.get(), own.getValue(), layouts.newestRouted(database.get(), moves.topology()));
             }
         }
     }
@@ -116,7 +116,7 @@ final class CopyCheck {
             return "";
         }
         try {
-            Layout known = layouts.of(database, topology);
+            Layout known = layouts.newestRouted(database, topology);
             if (!known.equals(checkedAt.get(part))) {
                 check(part.folder(), database, lost, known);
             }

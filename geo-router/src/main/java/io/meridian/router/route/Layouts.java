@@ -18,9 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,26 +166,61 @@ public final class Layouts {
         return find(database.id()).map(RoutedLayout::layout).orElseGet(() -> derive(database));
     }
 
-    /** The newest layout in the topology and the replicas, preferring one whose groups all have routes. */
+    /**
+     * Where a database is, for the control plane: the newest layout in a topology, in the replicas, and in use by this
+     * node's clients. After a restore it may name a group that the cluster lacks. The database need not be in the
+     * catalog.
+     */
+    public Layout newestKnown(Database database, Topology topology) {
+        return orInUse(database, derive(database, topology, _ -> true));
+    }
+
+    /** Like {@link #newestKnown}, but ignores a replica's layout unless all its groups have routes. */
+    public Layout newestRouted(Database database, Topology topology) {
+        return orInUse(database, derive(database, topology, this::hasRoutes));
+    }
+
+    private Layout orInUse(Database database, Layout derived) {
+        return find(database.id())
+                .map(RoutedLayout::layout)
+                .filter(used -> used.supersedes(derived))
+                .orElse(derived);
+    }
+
+    /** The ids of the databases that have taken part in a move. Costs time in proportion to their number. */
+    public SortedSet<Integer> movedDatabases(Topology topology) {
+        SortedSet<Integer> ids = new TreeSet<>(topology.movedDatabases());
+        routeTable.all().forEach(route -> ids.addAll(route.view().ownerships().keySet()));
+        return ids;
+    }
+
     private Layout derive(Database database) {
-        Layout newest = context.topology().layoutOf(database);
+        return derive(database, context.topology(), this::hasRoutes);
+    }
+
+    /** The newest layout in a topology and the replicas. After a restore only the replicas know of moves. */
+    private Layout derive(Database database, Topology topology, Predicate<Layout> isUsable) {
+        Layout newest = topology.layoutOf(database);
         for (GroupRoute route : routeTable.all()) {
             KeyOwnership ownership = route.view().ownerships().get(database.id());
             if (ownership != null
                     && ownership.layout().supersedes(newest)
-                    && isInCurrentEpoch(route)
-                    && routesOf(ownership.layout()).isPresent()) {
+                    && isInEpoch(route, topology)
+                    && isUsable.test(ownership.layout())) {
                 newest = ownership.layout();
             }
         }
         return newest;
     }
 
+    private boolean hasRoutes(Layout layout) {
+        return routesOf(layout).isPresent();
+    }
+
     /** Whether a route's view cannot show a move that a failover has lost. */
-    private boolean isInCurrentEpoch(GroupRoute route) {
+    private static boolean isInEpoch(GroupRoute route, Topology topology) {
         // Compare with the topology, because the route learns of a new epoch slightly later.
-        return !(route.view() instanceof Replica own)
-                || own.epoch() == GroupRoute.epochOf(route.id(), context.topology());
+        return !(route.view() instanceof Replica own) || own.epoch() == GroupRoute.epochOf(route.id(), topology);
     }
 
     /** The layouts of the active databases, after any switch in progress, which may be based on an earlier topology. */
@@ -231,7 +269,7 @@ public final class Layouts {
     private void adoptOwnerships() {
         Map<GroupRoute, Map<Integer, KeyOwnership>> seen = new HashMap<>();
         for (GroupRoute route : routeTable.all()) {
-            if (!isInCurrentEpoch(route)) {
+            if (!isInEpoch(route, context.topology())) {
                 continue;
             }
             Map<Integer, KeyOwnership> ownerships = route.view().ownerships();

@@ -3,9 +3,12 @@ package io.meridian.router.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.TopologyRecord;
 import io.meridian.router.Routers;
@@ -101,6 +104,21 @@ class LaterEpochTest extends RemoteLeaderFixture {
         assertThat(proposer.awaitAppliedLocally(new InternalProposer.Result(
                         Reply.OK, new Layout.Fence("us/0", EngineReplica.INCARNATION, 3, 0))))
                 .isFalse();
+    }
+
+    @Test
+    void aMoveInTheOldEpochIsIgnoredUntilItHasSurvivedTheFailover() {
+        Database database = router.catalog().find(0).orElseThrow();
+        Layout moved = database.firstLayout().moved(Bytes.EMPTY, "gone/0");
+        replica.setOwnership(KeyOwnership.initial("us/0", moved));
+
+        assertThat(router.layouts().newestKnown(database, topology())).isEqualTo(database.firstLayout());
+
+        replica.epoch(EPOCH);
+        assertThat(router.layouts().newestKnown(database, topology())).isEqualTo(moved);
+        assertThat(router.layouts().newestRouted(database, topology()))
+                .as("its new group has no route")
+                .isEqualTo(database.firstLayout());
     }
 
     @Test

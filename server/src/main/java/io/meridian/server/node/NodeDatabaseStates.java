@@ -49,7 +49,9 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
         return serving.router()
                 .catalog()
                 .find(record.getId())
-                .map(database ->
-                        GroupId.parse(serving.topology().layoutOf(database).main()));
+                .map(database -> GroupId.parse(serving.router()
+                        .layouts()
+                        .newestRouted(database, serving.topology())
+                        .main()));
     }
 }
