@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An HTTP request that matched a route. It stays valid after the handler returns, and may be read on any thread. */
 public final class Request {
@@ -17,6 +18,7 @@ public final class Request {
     private final HttpHeaders headers;
     private final Map<String, String> rawPathParameters;
     private final Peer peer;
+    private final Optional<?> principal;
     private final byte[] body;
 
     /** Creates a request without a body. The path, the query and the parameters are still percent-encoded. */
@@ -27,7 +29,7 @@ public final class Request {
             HttpHeaders headers,
             Map<String, String> rawPathParameters,
             Peer peer) {
-        this(method, path, query, headers, rawPathParameters, peer, NO_BODY);
+        this(method, path, query, headers, rawPathParameters, peer, Optional.empty(), NO_BODY);
     }
 
     private Request(
@@ -37,6 +39,7 @@ public final class Request {
             HttpHeaders headers,
             Map<String, String> rawPathParameters,
             Peer peer,
+            Optional<?> principal,
             byte[] body) {
         this.method = method;
         this.path = path;
@@ -44,12 +47,23 @@ public final class Request {
         this.headers = headers;
         this.rawPathParameters = rawPathParameters;
         this.peer = peer;
+        this.principal = principal;
         this.body = body;
     }
 
     /** The same request with a body, which is not copied. */
     public Request withBody(byte[] bytes) {
-        return new Request(method, path, query, headers, rawPathParameters, peer, bytes);
+        return new Request(method, path, query, headers, rawPathParameters, peer, principal, bytes);
+    }
+
+    /** The same request from a caller whom the listener itself has authenticated, or has failed to. */
+    public Request withPrincipal(Optional<?> caller) {
+        return new Request(method, path, query, headers, rawPathParameters, peer, caller, body);
+    }
+
+    /** The caller, if the listener has authenticated it. */
+    public <T> Optional<T> principal(Class<T> type) {
+        return principal.map(type::cast);
     }
 
     public HttpMethod method() {

@@ -2,6 +2,7 @@
 package io.meridian.rest;
 
 import io.meridian.engine.Bytes;
+import io.meridian.http.Authorization;
 import io.meridian.http.RequestTarget;
 import io.meridian.rest.parse.RequestParser;
 import io.meridian.router.acl.Credentials;
@@ -37,6 +38,13 @@ final class AccessLookup {
             cachedToken = token;
         }
         return access;
+    }
+
+    /** Like {@link #access}, but the token may also be the password of basic authentication. */
+    Optional<Access> accessAllowingBasic(HttpRequest request) {
+        Optional<Authorization> basic = Authorization.parse(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""))
+                .filter(given -> given.user().isPresent());
+        return basic.isPresent() ? credentials.open(Bytes.of(basic.get().secretBytes())) : access(request);
     }
 
     /**

@@ -182,10 +182,12 @@ final class RequestAssembler {
         bodyDigest = null;
         RestRequest kept = null;
         RestException refusal = null;
+        Optional<Access> routeAccess = Optional.empty();
         try {
             if (isCommand) {
                 kept = authenticate(request, origin);
             } else if (match != null && match.route().isAuthenticated()) {
+                routeAccess = RequestSettings.admitToRoute(tokens.accessAllowingBasic(request), origin, connection);
                 kept = RestRequest.of(request, Optional.empty(), origin, null);
             }
         } catch (CommandException unavailable) {
@@ -217,7 +219,7 @@ final class RequestAssembler {
             refuse(HttpResponseStatus.TOO_MANY_REQUESTS, "ERR too many concurrent requests without a token");
             return;
         }
-        if (match != null && !acceptRoute(match, kept, request.uri(), origin)) {
+        if (match != null && !acceptRoute(match, kept, request.uri(), origin, routeAccess)) {
             return;
         }
         expectBody(request);
@@ -267,8 +269,9 @@ final class RequestAssembler {
         return RestRequest.of(request, Optional.of(signed.access()), signer, signed.signature());
     }
 
-    /** Authenticates a request that matched a route. Returns false if it was refused. */
-    private boolean acceptRoute(Routes.Match match, RestRequest kept, String target, ClientOrigin origin) {
+    /** Lets a route accept a request, with the access of its token. Returns false if it was refused. */
+    private boolean acceptRoute(
+            Routes.Match match, RestRequest kept, String target, ClientOrigin origin, Optional<Access> access) {
         Route route = match.route();
         int max = RestRequest.UNAUTHENTICATED_TEXT_MAX;
         if (!route.isAuthenticated() && RequestTarget.query(target).length() > max) {
@@ -287,7 +290,7 @@ final class RequestAssembler {
                 match.rawParameters(),
                 connection.peer(origin));
         try {
-            head = kept.routedTo(Call.accept(route, routed));
+            head = kept.routedTo(Call.accept(route, routed.withPrincipal(access)));
         } catch (RuntimeException rejected) {
             refuse(RestResponse.of(ErrorFormat.JSON.render(rejected)));
             return false;

@@ -65,6 +65,20 @@ final class RequestSettings {
         }
     }
 
+    /**
+     * The access with which a request reaches a route; empty, and audited, if it has none or the database refuses the
+     * client. A requirement to sign does not apply: routes run no commands, and Prometheus cannot sign (docs/usage.md).
+     */
+    static Optional<Access> admitToRoute(Optional<Access> opened, ClientOrigin origin, RestConnection connection) {
+        try {
+            checkOrigin(
+                    opened.orElseThrow(() -> unauthorized(origin, connection)), origin.withUnsigned(false), connection);
+            return opened;
+        } catch (RestException _) {
+            return Optional.empty();
+        }
+    }
+
     /** Audits a failed authentication, and returns its error. */
     static RestException unauthorized(ClientOrigin origin, RestConnection connection) {
         audit(AuditEvent.deniedLogin("", origin.addressText(), AUDITED_AS), connection);

@@ -4,10 +4,12 @@ package io.meridian.server.usage;
 import io.meridian.server.metrics.TenantMetrics;
 import io.meridian.server.testing.LocalCluster;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** Reads a database's metrics from a node's REST port. */
@@ -21,6 +23,20 @@ record Scraper(LocalCluster cluster) {
             return http.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException | InterruptedException failed) {
             throw new AssertionError(failed);
+        }
+    }
+
+    /** The status of a request for a host name, which Java's client does not let callers choose. */
+    int statusAt(String node, String host, String authorization) throws IOException {
+        URI url = URI.create(cluster.restUrl(node));
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+            String head = "GET " + TenantMetrics.PATH + " HTTP/1.1\r\nHost: " + host + "\r\nAuthorization: "
+                    + authorization + "\r\n\r\n";
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+            String start =
+                    new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII);
+            return Integer.parseInt(start.substring(start.indexOf(' ') + 1));
         }
     }
 

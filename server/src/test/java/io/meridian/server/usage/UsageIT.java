@@ -64,7 +64,9 @@ final class UsageIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws StartException {
-        cluster = LocalCluster.start(ClusterPlan.oneRegion(3).with(PRICES + "\n" + ManagementClient.SETTINGS), folder);
+        cluster = LocalCluster.start(
+                ClusterPlan.oneRegion(3).with(PRICES + "\n" + ManagementClient.SETTINGS + "\n  domain: db.test"),
+                folder);
         tenants = new Tenants(cluster);
         scraper = new Scraper(cluster);
     }
@@ -262,6 +264,16 @@ final class UsageIT {
         assertThat(Program.requireFetched("prometheus", "prometheus-2/promtool")
                         .run(Map.of(), page, "check", "metrics"))
                 .isEqualTo(new Program.Result(0, ""));
+    }
+
+    @Test
+    void scrapesObeyTheEndpointButNeedNoSignature() throws IOException {
+        Tenant tenant = tenants.create(
+                "us-1", Tenants.draft("shop", "us").setOwner("signer").setRequiresSignature(true));
+        String bearer = "Bearer " + tenant.token();
+
+        assertThat(scraper.statusAt("us-1", tenant.name() + ".db.test", bearer)).isEqualTo(200);
+        assertThat(scraper.statusAt("us-1", "other.db.test", bearer)).isEqualTo(401);
     }
 
     @Test
