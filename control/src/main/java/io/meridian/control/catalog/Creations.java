@@ -8,18 +8,17 @@ import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
-import io.meridian.metadata.Group;
-import io.meridian.metadata.GroupId;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
 import io.meridian.proto.UserRecord;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates databases in three steps: a record that no client can use yet, the opening in its group, and the activation
@@ -41,7 +40,7 @@ final class Creations {
     private final Catalog catalog;
     private final int databasesMax;
 
-    private volatile GroupAllocator allocator = this::emptiestGroup;
+    private volatile @Nullable GroupAllocator allocator;
 
     Creations(
             GroupCalls groups,
@@ -62,17 +61,12 @@ final class Creations {
         this.databasesMax = databasesMax;
     }
 
-    void allocator(GroupAllocator other) {
-        allocator = other;
+    void allocator(GroupAllocator only) {
+        allocator = only;
     }
 
-    private GroupId emptiestGroup(DatabaseRecord draft) {
-        String home = draft.getPlacement().getHome();
-        return groups.topology().groups().stream()
-                .filter(group -> group.home().name().equals(home))
-                .map(Group::id)
-                .min(Comparator.comparingInt(records::countCreatedIn))
-                .orElseThrow(() -> Kind.CONFLICT.error("no group has its home in region " + home));
+    private GroupAllocator allocator() {
+        return Objects.requireNonNull(allocator);
     }
 
     /** See {@link ManagedDatabases#create(DatabaseRecord, String, BiConsumer)}. */
@@ -160,7 +154,7 @@ final class Creations {
     private ManagedDatabases.Issued begin(DatabaseRecord draft, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord.Builder record =
                 draft.toBuilder().setUuid(UUID.randomUUID().toString());
-        String group = allocator.allocate(record.build()).toString();
+        String group = allocator().allocate(record.build()).toString();
         groups.requireLevel(group);
         do {
             record.setId(nextId()).setName(RecordRules.nameOf(draft.getLabel(), record.getId()));
@@ -206,7 +200,7 @@ final class Creations {
         GroupRecords.Responses opened;
         Optional<DatabaseRecord> completed;
         try {
-            if (exceedsLimit(record.getId()) || !allocator.accepts(record)) {
+            if (exceedsLimit(record.getId()) || !allocator().accepts(record)) {
                 return repairs.withdraw(record.getId());
             }
             opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());

@@ -10,7 +10,6 @@ import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
-import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
 import java.util.BitSet;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -51,7 +51,7 @@ public final class DatabaseRecords {
     private final RecordStore store;
     private final Map<Integer, Known> byId = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> byUuid = new ConcurrentHashMap<>();
-    private final Map<String, Integer> countByFirstGroup = new ConcurrentHashMap<>();
+    private final Map<String, Set<Integer>> byOwner = new ConcurrentHashMap<>();
     private final List<Consumer<Set<Integer>>> listeners = new CopyOnWriteArrayList<>();
 
     /**
@@ -105,14 +105,19 @@ public final class DatabaseRecords {
         Known before = now == null ? byId.remove(id) : byId.put(id, now);
         if (now != null) {
             byUuid.put(now.record().getUuid(), id);
-            countByFirstGroup.merge(now.record().getFirstGroup(), 1, Integer::sum);
+            byOwner.computeIfAbsent(now.record().getOwner(), _ -> new ConcurrentSkipListSet<>())
+                    .add(id);
         }
         if (before != null) {
             if (now == null || !now.record().getUuid().equals(before.record().getUuid())) {
                 byUuid.remove(before.record().getUuid());
             }
-            countByFirstGroup.computeIfPresent(
-                    before.record().getFirstGroup(), (_, count) -> count == 1 ? null : count - 1);
+            if (now == null || !now.record().getOwner().equals(before.record().getOwner())) {
+                byOwner.computeIfPresent(before.record().getOwner(), (_, ids) -> {
+                    ids.remove(id);
+                    return ids.isEmpty() ? null : ids;
+                });
+            }
         }
     }
 
@@ -147,6 +152,13 @@ public final class DatabaseRecords {
         return known().stream().map(Known::record);
     }
 
+    /** An owner's records in order of id. */
+    public Stream<DatabaseRecord> ownedBy(String owner) {
+        return byOwner.getOrDefault(owner, Set.of()).stream()
+                .flatMap(id -> find(id).stream())
+                .filter(record -> record.getOwner().equals(owner));
+    }
+
     public int size() {
         return byUuid.size();
     }
@@ -161,11 +173,6 @@ public final class DatabaseRecords {
     /** The revision of the store at which a record last changed; 0 if there is no such record. */
     long storedRevision(int id) {
         return store.get(RECORD + id).map(StoredRecord::revision).orElse(0L);
-    }
-
-    /** How many databases were created in a group, wherever they are now. */
-    int countCreatedIn(GroupId group) {
-        return countByFirstGroup.getOrDefault(group.toString(), 0);
     }
 
     /** Whether a database has been deleted, or is being deleted. */

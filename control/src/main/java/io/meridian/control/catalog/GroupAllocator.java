@@ -5,7 +5,6 @@ import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
 
 /** Chooses the group in which a database is created. Its methods may block, and throw {@code ControlException}. */
-@FunctionalInterface
 public interface GroupAllocator {
     /**
      * Returns a group for a new database.
@@ -18,7 +17,5 @@ public interface GroupAllocator {
      * Whether a database may still be opened in its first group, now that every node can see its record. If not, the
      * record is withdrawn and another group is allocated.
      */
-    default boolean accepts(DatabaseRecord record) {
-        return true;
-    }
+    boolean accepts(DatabaseRecord record);
 }

@@ -90,7 +90,7 @@ public final class ManagedDatabases {
         return repairs;
     }
 
-    /** Replaces the default allocator, which chooses the home region's group with the fewest databases. */
+    /** Sets the allocator, before any database is created. It cannot exist earlier, because it reads the records. */
     public void allocator(GroupAllocator allocator) {
         creations.allocator(allocator);
     }

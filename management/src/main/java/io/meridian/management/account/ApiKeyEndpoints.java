@@ -7,8 +7,10 @@ import io.meridian.management.api.Endpoint;
 import io.meridian.management.audit.AuditAction;
 import io.meridian.management.identity.ApiKeys;
 import io.meridian.management.identity.OwnerVersions;
+import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.Principal;
+import io.meridian.management.identity.TeamRole;
 import io.meridian.management.identity.Teams;
 import io.meridian.management.json.Doc;
 import io.meridian.metadata.AccessToken;
@@ -75,17 +77,20 @@ public final class ApiKeyEndpoints {
 
     /** An account manages its own keys, and all keys of the teams in which it manages members. */
     private Stream<ApiKeyRecord> managedBy(Principal caller) {
-        return directory.keys().all().filter(key -> {
-            if (caller.isOperator() || key.getTeam().isEmpty()) {
-                return caller.sees(key.getAccount());
-            }
+        if (caller.isOperator()) {
+            return directory.keys().all();
+        }
+        Stream<ApiKeyRecord> ofTeams = directory.teams().visibleTo(caller).flatMap(team -> {
+            boolean managesAll =
+                    Teams.roleOf(team, caller).filter(TeamRole::managesMembers).isPresent();
             return directory
-                    .teams()
-                    .find(key.getTeam())
-                    .flatMap(team -> Teams.roleOf(team, caller))
-                    .filter(role -> role.managesMembers() || key.getAccount().equals(caller.name()))
-                    .isPresent();
+                    .keys()
+                    .ownedBy(Owners.ofTeam(team.getId()))
+                    .filter(key -> managesAll || key.getAccount().equals(caller.name()));
         });
+        return caller.team().isPresent()
+                ? ofTeams
+                : Stream.concat(directory.keys().ownedBy(caller.name()), ofTeams);
     }
 
     private ApiKey create(ApiCall call, CreateApiKey body) {

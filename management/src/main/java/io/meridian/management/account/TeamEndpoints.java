@@ -86,7 +86,7 @@ public final class TeamEndpoints {
     private List<Team> list(ApiCall call) {
         return directory
                 .teams()
-                .all()
+                .visibleTo(call.principal())
                 .sorted(Comparator.comparingLong(TeamRecord::getCreatedMillis))
                 .flatMap(team -> Teams.roleOf(team, call.principal()).map(role -> viewOf(team, role)).stream())
                 .toList();
@@ -108,7 +108,7 @@ public final class TeamEndpoints {
             directory.versions().freeze(batch, account);
             List<TeamRecord> owned = directory
                     .teams()
-                    .all()
+                    .of(account)
                     .filter(other -> Teams.ownerOf(other).equals(account))
                     .toList();
             if (owned.stream().anyMatch(other -> other.getName().equals(team.getName()))) {
@@ -130,10 +130,7 @@ public final class TeamEndpoints {
             }
             String owner = found.owner();
             directory.versions().freeze(batch, owner);
-            if (databases
-                    .all()
-                    .anyMatch(record ->
-                            record.getOwner().equals(owner) && record.getState() != DatabaseRecord.State.DELETING)) {
+            if (databases.ownedBy(owner).anyMatch(record -> record.getState() != DatabaseRecord.State.DELETING)) {
                 throw ApiErrors.conflict("the team has databases: delete or move them first");
             }
             TeamRecord team = found.team();

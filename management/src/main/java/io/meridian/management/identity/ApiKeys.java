@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import com.google.protobuf.ByteString;
 import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordIndex;
 import io.meridian.control.records.RecordStore;
-import io.meridian.control.records.StoredRecord;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.ApiKeyRecord;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,10 +25,12 @@ public final class ApiKeys {
     private static final Pattern KEY = Pattern.compile(KEY_PREFIX + "[A-Za-z0-9_-]{43}");
 
     private final RecordStore store;
+    private final RecordIndex<ApiKeyRecord> byOwner;
     private final SecureRandom random = new SecureRandom();
 
     public ApiKeys(RecordStore store) {
         this.store = store;
+        this.byOwner = new RecordIndex<>(store, PREFIX, ApiKeys::parse, key -> List.of(ownerOf(key)));
     }
 
     static boolean isKey(String secret) {
@@ -40,15 +44,15 @@ public final class ApiKeys {
     }
 
     Optional<ApiKeyRecord> find(AccessToken key) {
-        return store.get(PREFIX + key.sha256()).map(ApiKeys::parse);
+        return store.get(PREFIX + key.sha256()).map(stored -> parse(stored.value()));
     }
 
     public Stream<ApiKeyRecord> all() {
-        return store.stream(PREFIX).map(ApiKeys::parse);
+        return byOwner.all();
     }
 
     public Stream<ApiKeyRecord> ownedBy(String owner) {
-        return all().filter(key -> ownerOf(key).equals(owner));
+        return byOwner.of(owner);
     }
 
     /** The owner whose databases a key opens. */
@@ -67,7 +71,7 @@ public final class ApiKeys {
         batch.markAsRelease();
     }
 
-    private static ApiKeyRecord parse(StoredRecord stored) {
-        return Stored.parse(ApiKeyRecord.parser(), stored.value());
+    private static ApiKeyRecord parse(ByteString value) {
+        return Stored.parse(ApiKeyRecord.parser(), value);
     }
 }

@@ -3,7 +3,9 @@ package io.meridian.management.identity;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordIndex;
 import io.meridian.control.records.RecordStore;
+import io.meridian.proto.TeamMemberRecord;
 import io.meridian.proto.TeamRecord;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,17 +15,33 @@ public final class Teams {
     private static final String PREFIX = "team/";
 
     private final RecordStore store;
+    private final RecordIndex<TeamRecord> byMember;
 
     public Teams(RecordStore store) {
         this.store = store;
+        this.byMember = new RecordIndex<>(
+                store,
+                PREFIX,
+                Teams::parse,
+                team -> team.getMembersList().stream()
+                        .map(TeamMemberRecord::getAccount)
+                        .toList());
     }
 
     public Optional<TeamRecord> find(String id) {
         return store.get(PREFIX + id).map(stored -> parse(stored.value()));
     }
 
-    public Stream<TeamRecord> all() {
-        return store.stream(PREFIX).map(stored -> parse(stored.value()));
+    /** The teams of which an account is a member. */
+    public Stream<TeamRecord> of(String account) {
+        return byMember.of(account);
+    }
+
+    /** The teams in which a caller has a role. */
+    public Stream<TeamRecord> visibleTo(Principal caller) {
+        return caller.isOperator()
+                ? byMember.all()
+                : of(caller.name()).filter(team -> roleOf(team, caller).isPresent());
     }
 
     /** Reads a team in a transaction, which then fails if the team changes. */

@@ -175,9 +175,8 @@ public final class DatabaseChanges {
     private Stream<DatabaseRecord> othersOf(DatabaseRecord record) {
         return databases
                 .records()
-                .all()
-                .filter(other -> other.getOwner().equals(record.getOwner())
-                        && other.getState() != DatabaseRecord.State.DELETING
+                .ownedBy(record.getOwner())
+                .filter(other -> other.getState() != DatabaseRecord.State.DELETING
                         && !other.getLabel().equals(record.getLabel()));
     }
 }

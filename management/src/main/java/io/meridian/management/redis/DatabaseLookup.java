@@ -47,10 +47,12 @@ public final class DatabaseLookup {
 
     /** The configured databases first, then the others from the oldest. */
     public List<DatabaseRecord> visibleTo(ApiCall call) {
-        Stream<DatabaseRecord> managed = databases
-                .records()
-                .all()
-                .filter(record -> isVisible(record, call.principal()))
+        Principal caller = call.principal();
+        Stream<DatabaseRecord> candidates = caller.isOperator()
+                ? databases.records().all()
+                : databases.records().ownedBy(caller.owner());
+        Stream<DatabaseRecord> managed = candidates
+                .filter(record -> isVisible(record, caller))
                 .sorted(Comparator.comparingLong(DatabaseRecord::getCreatedMillis));
         return Stream.concat(configured(call), managed).toList();
     }

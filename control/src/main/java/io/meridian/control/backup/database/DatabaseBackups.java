@@ -260,8 +260,7 @@ public final class DatabaseBackups implements AutoCloseable {
 
     private BackupRecord readBackup(RecordBatch batch, DatabaseRecord target, String backupId) {
         BackupRecord backup = Stream.concat(
-                        Stream.of(target), context.databases().all())
-                .filter(source -> source.getOwner().equals(target.getOwner()))
+                        Stream.of(target), context.databases().ownedBy(target.getOwner()))
                 .filter(source -> BackupLists.find(context.lists().of(source.getId()), backupId)
                         .isPresent())
                 .findFirst()
