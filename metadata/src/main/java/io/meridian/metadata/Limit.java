@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.proto.LimitsRecord;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** One limit of a database, with its valid range. */
+/** One limit of a database, with the range that is valid in the configuration, in plans, in the API and in records. */
 public enum Limit {
     MEMORY_BYTES(1L << 20, 64L << 40),
     COMMANDS_PER_SECOND(1, 100_000_000),
@@ -13,8 +14,8 @@ public enum Limit {
     CONNECTIONS(1, 1_000_000),
     REQUEST_BYTES(1L << 10, 70L << 20),
     REPLY_BYTES(1L << 10, 70L << 20),
-    SCRIPT_STEPS(10_000, 100_000_000),
-    TIME_PER_MINUTE_MILLIS(1, 60_000),
+    SCRIPT_STEPS(ScriptBudget.SCRIPT_STEPS_MIN, ScriptBudget.SCRIPT_STEPS_MAX),
+    TIME_PER_MINUTE_MILLIS(1, 120_000),
     SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L);
 
     private final long min;
@@ -23,6 +24,14 @@ public enum Limit {
     Limit(long min, long max) {
         this.min = min;
         this.max = max;
+    }
+
+    public long min() {
+        return min;
+    }
+
+    public long max() {
+        return max;
     }
 
     /** The name in the API. */

@@ -10,13 +10,13 @@ import java.util.Optional;
  *
  * @param scriptSteps how many steps one script may run; empty for the default
  * @param timePerMinuteMillis how much of a node's time its slow commands may take; 0 for no limit, and empty for the
- * default
+ *     default
  */
 public record TimeLimits(Optional<Long> scriptSteps, Optional<Long> timePerMinuteMillis) {
     public static final TimeLimits NONE = new TimeLimits(Optional.empty(), Optional.empty());
 
-    /** Upstash's allowance. */
-    private static final long CREATED_CREDIT_MILLIS = 10_000;
+    /** The default for a created database, as at Upstash. */
+    public static final long CREATED_CREDIT_MILLIS = 10_000;
 
     /** The credit of the database with this id in milliseconds per minute; 0 for no limit. */
     public long creditMillisOf(int database) {

@@ -5,8 +5,8 @@ import com.google.protobuf.ByteString;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.DatabaseCopy;
-import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Limit;
 import io.meridian.metadata.Names;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
@@ -81,23 +81,11 @@ final class RecordRules {
     }
 
     private static void checkLimits(LimitsRecord limits) {
-        requireAtLeast(1, "memory", limits.hasMemoryBytes(), limits.getMemoryBytes());
-        requireAtLeast(1, "commands per second", limits.hasCommandsPerSecond(), limits.getCommandsPerSecond());
-        requireAtLeast(1, "commands per day", limits.hasCommandsPerDay(), limits.getCommandsPerDay());
-        requireAtLeast(1, "connections", limits.hasConnections(), limits.getConnections());
-        requireAtLeast(1, "request size", limits.hasRequestBytes(), limits.getRequestBytes());
-        requireAtLeast(1, "reply size", limits.hasReplyBytes(), limits.getReplyBytes());
-        requireAtLeast(ScriptBudget.SCRIPT_STEPS_MIN, "script steps", limits.hasScriptSteps(), limits.getScriptSteps());
-        if (limits.getScriptSteps() > ScriptBudget.SCRIPT_STEPS_MAX) {
-            throw Kind.INVALID.error("the limit for script steps must be at most " + ScriptBudget.SCRIPT_STEPS_MAX);
-        }
-        requireAtLeast(0, "time per minute", true, limits.getTimePerMinuteMillis());
-        requireAtLeast(0, "idle time", true, limits.getSleepAfterMillis());
-    }
-
-    private static void requireAtLeast(long min, String what, boolean isSet, long value) {
-        if (isSet && value < min) {
-            throw Kind.INVALID.error("the limit for " + what + " must be at least " + min);
+        for (Limit limit : Limit.values()) {
+            Long value = limit.of(limits);
+            if (value != null && !limit.accepts(value)) {
+                throw Kind.INVALID.error("the limit " + limit.field() + " must be " + limit.range());
+            }
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.plan;
 
+import io.meridian.engine.script.ScriptBudget;
+import io.meridian.metadata.TimeLimits;
 import io.meridian.proto.LimitsRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +43,7 @@ public record Plan(String name, LimitsRecord limits, boolean isOffered) {
         return LimitsRecord.newBuilder()
                 .setMemoryBytes(GIB)
                 .setConnections(1_000)
-                .setScriptSteps(10_000_000)
-                .setTimePerMinuteMillis(10_000);
+                .setScriptSteps(ScriptBudget.CREATED_SCRIPT_STEPS)
+                .setTimePerMinuteMillis(TimeLimits.CREATED_CREDIT_MILLIS);
     }
 }

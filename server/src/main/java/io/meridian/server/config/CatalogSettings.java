@@ -50,7 +50,7 @@ public record CatalogSettings(Optional<AccessToken> tokenKey, int databasesMax, 
 
     static final Setting<Duration> SLEEP_AFTER = Setting.withDefault(
             "sleep.after",
-            DatabaseSettings.IDLE_TIME,
+            LimitTypes.IDLE_TIME,
             "15m",
             "The idle time after which a created database [leaves memory](sleep.md), unless it has a setting of its "
                     + "own or holds more than 256 MiB.");

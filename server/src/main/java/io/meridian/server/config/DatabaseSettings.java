@@ -2,10 +2,10 @@
 package io.meridian.server.config;
 
 import io.meridian.engine.eviction.EvictionPolicy;
-import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Limit;
 import io.meridian.metadata.Seeding;
 import io.meridian.metadata.TimeLimits;
 import io.meridian.server.config.schema.Setting;
@@ -17,9 +17,6 @@ import java.util.List;
 
 /** The settings of a database in the configuration file. */
 final class DatabaseSettings {
-    /** The time until a database sleeps; zero for never. */
-    static final SettingType<Duration> IDLE_TIME = SettingType.durationOrNever("1s", "365d");
-
     static final Setting<Integer> ID = Setting.optional(
             "databases.<database>.id",
             SettingType.count(0, Database.CONFIGURED_ID_MAX),
@@ -48,7 +45,7 @@ final class DatabaseSettings {
             "The default read consistency for HTTP requests without a session token.");
     static final Setting<Long> MAXMEMORY = Setting.optional(
             "databases.<database>.maxmemory",
-            SettingType.bytes("1MiB", "64TiB"),
+            LimitTypes.of(Limit.MEMORY_BYTES),
             "The memory limit for this database's keys and values. If unset, only `limits.maxmemory` "
                     + "applies. Use the same value on all nodes.");
     static final Setting<EvictionPolicy> POLICY = Setting.optional(
@@ -57,7 +54,7 @@ final class DatabaseSettings {
             "The eviction policy of this database, as in Redis. Defaults to " + "`limits.maxmemory-policy`.");
     static final Setting<Integer> COMMANDS = Setting.optional(
             "databases.<database>.commands-per-second",
-            SettingType.count(1, 100_000_000),
+            LimitTypes.countOf(Limit.COMMANDS_PER_SECOND),
             "The rate limit for all clients of this database together, per node, with a burst of one "
                     + "second's worth. Further commands are delayed by up to a second, and refused if they "
                     + "would wait longer. The commands of one pipeline or transaction are throttled one by "
@@ -65,39 +62,39 @@ final class DatabaseSettings {
                     + "next second. If unset, there is no limit.");
     static final Setting<Long> DAY = Setting.optional(
             "databases.<database>.commands-per-day",
-            SettingType.longCount(1, 1_000_000_000_000L),
+            LimitTypes.of(Limit.COMMANDS_PER_DAY),
             "The daily (UTC) command quota for this database, over all nodes; further commands are "
                     + "refused. Nodes exchange their counts every few seconds, so it can be exceeded slightly. "
                     + "If unset, there is no limit.");
     static final Setting<Long> REQUEST_BYTES = Setting.optional(
             "databases.<database>.request-bytes",
-            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+            LimitTypes.of(Limit.REQUEST_BYTES),
             "The maximum command size for this database, if lower than `limits.request-bytes`.");
     static final Setting<Long> REPLY_BYTES = Setting.optional(
             "databases.<database>.reply-bytes",
-            SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
+            LimitTypes.of(Limit.REPLY_BYTES),
             "The maximum reply size for this database, if lower than `limits.reply-bytes`.");
     static final Setting<Integer> CONNECTIONS = Setting.optional(
             "databases.<database>.connections",
-            SettingType.count(1, 1_000_000),
+            LimitTypes.countOf(Limit.CONNECTIONS),
             "The maximum number of clients of this database per node, RESP and HTTP together; over "
                     + "HTTP/2, each request in flight counts as one. If unset, only `limits.connections` "
                     + "applies.");
     static final Setting<Long> SCRIPT_STEPS = Setting.optional(
             "databases.<database>.script-steps",
-            SettingType.longCount(ScriptBudget.SCRIPT_STEPS_MIN, ScriptBudget.SCRIPT_STEPS_MAX),
+            LimitTypes.of(Limit.SCRIPT_STEPS),
             "The step limit of one script of this database. Its commands in one log entry may then do the work of "
                     + "ten such scripts. Needs feature level 3; the leader's value applies to writes. If unset, a "
                     + "script may run 100,000,000 steps.");
-    static final Setting<Duration> TIME = Setting.optional(
+    static final Setting<Long> TIME = Setting.optional(
             "databases.<database>.time-per-minute",
-            SettingType.duration("100ms", "2m"),
+            LimitTypes.of(Limit.TIME_PER_MINUTE_MILLIS),
             "The time credits of this database: how long its writes and long reads may take each minute. Beyond "
                     + "that they wait, and then get `BUSY`. Use the same value on all nodes. If unset, there is no "
                     + "limit while the database is alone in its group.");
     static final Setting<Duration> SLEEP_AFTER = Setting.optional(
             "databases.<database>.sleep-after",
-            IDLE_TIME,
+            LimitTypes.IDLE_TIME,
             "The idle time after which this database [leaves memory](sleep.md), whatever its size. It also does so "
                     + "earlier when memory is short. Needs feature level 3. If unset, it never sleeps.");
     static final Setting<AccessToken> USER_TOKEN = Setting.optional(
@@ -158,7 +155,6 @@ final class DatabaseSettings {
     private DatabaseSettings() {}
 
     static TimeLimits timeLimitsOf(Values values, String database) {
-        return new TimeLimits(
-                values.find(SCRIPT_STEPS, database), values.find(TIME, database).map(Duration::toMillis));
+        return new TimeLimits(values.find(SCRIPT_STEPS, database), values.find(TIME, database));
     }
 }

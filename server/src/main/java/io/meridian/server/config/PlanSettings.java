@@ -8,7 +8,6 @@ import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,47 +33,24 @@ public final class PlanSettings {
                     + "starts from that plan's limits, and any other from those of `payg`.");
 
     private static final List<Row> LIMITS = List.of(
-            row(
-                    Limit.MEMORY_BYTES,
-                    "maxmemory",
-                    SettingType.bytes("1MiB", "64TiB"),
-                    "The memory limit of each database."),
-            row(
-                    Limit.COMMANDS_PER_SECOND,
-                    "commands-per-second",
-                    SettingType.longCount(1, 100_000_000),
-                    "Its rate limit, per node."),
-            row(
-                    Limit.COMMANDS_PER_DAY,
-                    "commands-per-day",
-                    SettingType.longCount(1, 1_000_000_000_000L),
-                    "Its daily command quota."),
-            row(Limit.CONNECTIONS, "connections", SettingType.longCount(1, 1_000_000), "Its clients, per node."),
+            row(Limit.MEMORY_BYTES, "maxmemory", "The memory limit of each database."),
+            row(Limit.COMMANDS_PER_SECOND, "commands-per-second", "Its rate limit, per node."),
+            row(Limit.COMMANDS_PER_DAY, "commands-per-day", "Its daily command quota."),
+            row(Limit.CONNECTIONS, "connections", "The maximum number of its clients, per node."),
             row(
                     Limit.REQUEST_BYTES,
                     "request-bytes",
-                    SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
                     "Its maximum command size, if lower than `limits.request-bytes`."),
-            row(
-                    Limit.REPLY_BYTES,
-                    "reply-bytes",
-                    SettingType.bytes("1KiB", Limits.COMMAND_BYTES_MAX_TEXT),
-                    "Its maximum reply size, if lower than `limits.reply-bytes`."),
-            row(
-                    Limit.SCRIPT_STEPS,
-                    "script-steps",
-                    SettingType.longCount(10_000, 100_000_000),
-                    "How many steps one of its scripts may run."),
+            row(Limit.REPLY_BYTES, "reply-bytes", "Its maximum reply size, if lower than `limits.reply-bytes`."),
+            row(Limit.SCRIPT_STEPS, "script-steps", "How many steps one of its scripts may run."),
             row(
                     Limit.TIME_PER_MINUTE_MILLIS,
                     "time-per-minute",
-                    millisOrZero("1ms", "60s"),
-                    "How much of a node's time its slow commands may take each minute; `0s` for no limit."),
+                    "How much of a node's time its slow commands may take each minute."),
             row(
                     Limit.SLEEP_AFTER_MILLIS,
                     "sleep-after",
-                    millisOrZero("1s", "365d"),
-                    "The idle time after which it sleeps, and the longest that its owner may choose; `0s` for never."));
+                    "The idle time after which it sleeps, and the longest that its owner may choose."));
 
     /** In documentation order. */
     static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(
@@ -89,16 +65,8 @@ public final class PlanSettings {
 
     private PlanSettings() {}
 
-    private static Row row(Limit limit, String name, SettingType<Long> type, String doc) {
-        return new Row(limit, Setting.optional(PLANS + ".<plan>." + name, type, doc));
-    }
-
-    private static SettingType<Long> millisOrZero(String min, String max) {
-        SettingType<Duration> duration = SettingType.duration(min, max);
-        return new SettingType<>(
-                "0s or " + duration.expected(),
-                text -> text.equals("0s") ? 0 : duration.parser().apply(text).toMillis(),
-                false);
+    private static Row row(Limit limit, String name, String doc) {
+        return new Row(limit, Setting.optional(PLANS + ".<plan>." + name, LimitTypes.of(limit), doc));
     }
 
     /** Parses a limit like a plan's setting; throws IllegalArgumentException with a message for the user. */

@@ -70,7 +70,7 @@ final class ManagementSettingsTest {
 
     @Test
     void aPlanChangesTheBuiltInOneAndAlwaysLimitsMemoryAndConnections() throws ConfigException {
-        Plans plans = load("management: {plans: {fixed_5gb: {connections: 7}, own: {sleep-after: 0s}}}", Map.of())
+        Plans plans = load("management: {plans: {fixed_5gb: {connections: 7}, own: {sleep-after: never}}}", Map.of())
                 .config()
                 .management()
                 .api()
