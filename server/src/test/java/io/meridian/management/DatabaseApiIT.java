@@ -229,7 +229,7 @@ final class DatabaseApiIT {
                 root.get("/v2/redis/databases?search=DEFAULT").ok().get(0);
 
         assertThat(configured.get("configured").asBoolean()).isTrue();
-        root.delete(pathOf(configured)).fails(409, "meridian admin database adopt default");
+        root.delete(pathOf(configured)).fails(409, "meridian admin adopt-database default");
         root.post("/v2/redis/enable-eviction/" + idOf(configured), "").fails(409, "adopt");
         alice.get(pathOf(configured)).fails(404, "there is no such database");
         alice.delete(pathOf(configured)).fails(404, "there is no such database");

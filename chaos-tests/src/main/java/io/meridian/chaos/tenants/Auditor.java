@@ -136,7 +136,7 @@ public final class Auditor {
 
     /** The state of each record by name, including those that the management API hides. */
     private Map<String, String> states(String node, Set<String> problems) {
-        Operator.Response response = operator.send(node, "list-databases");
+        Operator.Response response = operator.send(node, "databases?all");
         if (!response.isDone()) {
             problems.add(node + " lists no records: " + response.message());
         }
@@ -144,7 +144,9 @@ public final class Auditor {
                 .valueStream()
                 .collect(Collectors.toMap(
                         row -> row.path("database").asText(),
-                        row -> row.path("state").asText()));
+                        // A cluster without managed databases shows no states, and a prefix has its own row.
+                        row -> row.path("state").asText("active"),
+                        (first, _) -> first));
     }
 
     /** Every group has replicas on all nodes of a region, so one node of each region covers them all. */

@@ -168,7 +168,7 @@ public final class ManagedDatabases {
     private ControlException missing(String uuid) {
         return findConfigured(uuid)
                 .map(database -> Kind.CONFLICT.error("database " + database.name()
-                        + " is defined in the nodes' configuration files: change it there, or run 'meridian admin database adopt "
+                        + " is defined in the nodes' configuration files: change it there, or run 'meridian admin adopt-database "
                         + database.name() + "' first"))
                 .orElseGet(() -> Kind.NOT_FOUND.error("there is no such database"));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
@@ -26,7 +27,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The {@code databases} operation: where databases are, or what the local replicas hold of them. */
-record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<Topology> topology)
+record LocationListing(
+        Catalog catalog, DatabaseRecords records, Layouts layouts, Store store, Supplier<Topology> topology)
         implements Operation {
     /** How many created databases are listed unless all are requested. */
     private static final int CREATED_MAX = 100;
@@ -36,7 +38,7 @@ record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<T
         Topology now = topology.get();
         List<Database> all = request.optional("name")
                 .map(name -> List.of(MoveOperations.database(catalog, name)))
-                .orElseGet(catalog::databases);
+                .orElseGet(this::all);
         int shown = request.has("all")
                 ? all.size()
                 : Math.min(all.size(), catalog.configured().size() + CREATED_MAX);
@@ -50,6 +52,14 @@ record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<T
         List<Database> databases = all.subList(0, shown);
         return Outcome.done(String.join("\n", lines))
                 .with(request.has("replicas") ? replicasOf(databases) : locationsOf(databases, now));
+    }
+
+    /** Includes the databases that clients cannot use, because they are being created or deleted. */
+    private List<Database> all() {
+        Stream<Database> unserved = records.all()
+                .filter(record -> catalog.find(record.getId()).isEmpty())
+                .map(Database::of);
+        return Stream.concat(catalog.databases().stream(), unserved).toList();
     }
 
     /** Lists each database's keys in the local replicas, including keys that are moving in or out. */
@@ -89,12 +99,21 @@ record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<T
                 .toList();
     }
 
-    /** One row per database and placed prefix. It has the regions only if they differ between groups. */
+    /**
+     * One row per database and placed prefix. It has the regions only if they differ between groups, and the state,
+     * owner and label only if one of the databases is managed.
+     */
     Table locationsOf(List<Database> databases, Topology now) {
         boolean showsRegions = now.groups().stream().anyMatch(Group::isRestricted);
-        Table table = showsRegions
-                ? new Table("database", "prefix", "group", "home", "regions")
-                : new Table("database", "prefix", "group", "home");
+        boolean showsRecords = databases.stream().anyMatch(Database::isManaged);
+        List<String> columns = new ArrayList<>(List.of("database", "prefix", "group", "home"));
+        if (showsRegions) {
+            columns.add("regions");
+        }
+        if (showsRecords) {
+            columns.addAll(List.of("state", "owner", "label"));
+        }
+        Table table = new Table(columns.toArray(String[]::new));
         for (Database database : databases) {
             Layout layout = layouts.newestRouted(database, now);
             Map<Bytes, String> groups = new TreeMap<>(Map.of(Bytes.EMPTY, layout.main()));
@@ -102,18 +121,23 @@ record LocationListing(Catalog catalog, Layouts layouts, Store store, Supplier<T
             groups.forEach((prefix, name) -> {
                 Optional<Group> group = now.findGroup(GroupId.parse(name));
                 String home = group.map(known -> known.home().name()).orElse(Table.NONE);
+                List<Object> cells = new ArrayList<>(List.of(database.name(), prefix.toString(), name, home));
                 if (showsRegions) {
-                    table.add(
-                            database.name(),
-                            prefix.toString(),
-                            name,
-                            home,
-                            group.<Object>map(now::regionsOf).orElse(Table.NONE));
-                } else {
-                    table.add(database.name(), prefix.toString(), name, home);
+                    cells.add(group.<Object>map(now::regionsOf).orElse(Table.NONE));
                 }
+                if (showsRecords) {
+                    cells.addAll(recordCells(database));
+                }
+                table.add(cells.toArray());
             });
         }
         return table;
+    }
+
+    private static List<String> recordCells(Database database) {
+        return database.record()
+                .map(record -> List.of(
+                        record.getState().name().toLowerCase(Locale.ROOT), record.getOwner(), record.getLabel()))
+                .orElse(List.of("active", Table.NONE, Table.NONE));
     }
 }

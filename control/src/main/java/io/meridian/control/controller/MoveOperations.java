@@ -2,6 +2,7 @@
 package io.meridian.control.controller;
 
 import com.google.protobuf.ByteString;
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
@@ -41,12 +42,12 @@ public final class MoveOperations {
     private final Layouts layouts;
     private final TopologyChanges changes;
 
-    public MoveOperations(MetadataLoader loader, Store store, Router router) {
+    public MoveOperations(MetadataLoader loader, Store store, Router router, DatabaseRecords records) {
         this.catalog = router.catalog();
         this.loader = loader;
         this.store = store;
         this.layouts = router.layouts();
-        this.listing = new LocationListing(catalog, layouts, store, loader::topology);
+        this.listing = new LocationListing(catalog, records, layouts, store, loader::topology);
         this.changes = new TopologyChanges(loader);
     }
 

@@ -40,7 +40,7 @@ public final class DatabaseLookup {
         DatabaseRecord record = require(call, id);
         if (isConfigured(record)) {
             throw ApiErrors.conflict("database " + record.getName() + " is defined in the nodes' configuration files:"
-                    + " change it there, or run 'meridian admin database adopt " + record.getName() + "' first");
+                    + " change it there, or run 'meridian admin adopt-database " + record.getName() + "' first");
         }
         return record;
     }

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
             TopologyCommands.Switchover.class,
             TopologyCommands.Failover.class,
             ReplayCommand.class,
-            AdoptionCommands.class,
+            AdoptCommand.class,
             MoveCommands.Show.class,
             MoveCommands.MoveDatabase.class,
             MoveCommands.PlacePrefix.class,

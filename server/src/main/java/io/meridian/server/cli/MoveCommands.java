@@ -49,7 +49,7 @@ final class MoveCommands {
 
     @Command(
             name = "databases",
-            description = "Lists the databases and their placed prefixes, each with its group and home.",
+            description = "Lists the databases and their placed prefixes, each with its group, home and owner.",
             mixinStandardHelpOptions = true)
     static final class Show extends OperationCommand {
         @Option(

@@ -2,8 +2,8 @@
 package io.meridian.server.node;
 
 import io.meridian.control.backup.database.DatabaseBackups;
+import io.meridian.control.catalog.AdoptOperation;
 import io.meridian.control.catalog.CatalogFollower;
-import io.meridian.control.catalog.DatabaseOperations;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.catalog.Reconciler;
 import io.meridian.control.common.GroupCalls;
@@ -53,7 +53,7 @@ public final class CatalogParts implements AutoCloseable {
 
     /** Lets this node finish interrupted changes. All drop hooks and the group allocator must be in place. */
     void start(OperationRegistry operations, Doctor doctor, Health health) {
-        new DatabaseOperations(records, databases).addTo(operations);
+        new AdoptOperation(databases).addTo(operations);
         doctor.check("databases", reconciler::findings);
         health.addReadinessCheck(
                 "databases",

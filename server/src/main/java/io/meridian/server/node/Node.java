@@ -331,7 +331,12 @@ public final class Node implements AutoCloseable {
                         serving.router().catalog(),
                         serving.placement().removals())
                 .addTo(operations);
-        new MoveOperations(serving.metadata(), serving.store(), serving.router()).addTo(operations);
+        new MoveOperations(
+                        serving.metadata(),
+                        serving.store(),
+                        serving.router(),
+                        serving.catalog().databases().records())
+                .addTo(operations);
         new RecoveryOperations(
                         serving.router().catalog(),
                         serving.router(),

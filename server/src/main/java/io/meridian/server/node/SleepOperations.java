@@ -9,6 +9,7 @@ import io.meridian.control.operation.Table;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.UnknownName;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class SleepOperations {
         }
         Optional<Database> named = name.flatMap(catalog::find);
         if (name.isPresent() && named.isEmpty()) {
-            return Outcome.refused("there is no database " + name.get());
+            return Outcome.refused(UnknownName.database(name.get(), catalog));
         }
         List<Part> awake = awakeParts(named.map(List::of).orElseGet(catalog::databases));
         if (request.isDryRun()) {

@@ -41,15 +41,16 @@ final class AdoptionIT {
                 assertThat(client.run("SET k kept")).isEqualTo("OK");
                 assertFails(
                         Kind.CONFLICT,
-                        "admin database adopt default",
+                        "admin adopt-database default",
                         () -> tenants.on(NODE).delete(uuid));
                 operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops&dry-run");
-                assertThat(operator.runUntilDone(NODE, "list-databases")).containsPattern("default +0 +configured");
+                assertThat(operator.runUntilDone(NODE, "databases")).doesNotContain("OWNER");
 
                 operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops");
 
                 assertThat(operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops"))
-                        .contains(uuid, "adopted");
+                        .contains(uuid, "ops");
+                assertThat(operator.runUntilDone(NODE, "databases")).containsPattern("default .* active +ops +default");
                 assertThat(operator.refusal(NODE, "adopt-database?name=default&owner=thief"))
                         .contains("belongs to ops");
                 assertThat(operator.refusal(NODE, "adopt-database?name=nothing&owner=ops"))
@@ -81,7 +82,7 @@ final class AdoptionIT {
             assertFails(
                     Kind.CONFLICT, "has been deleted", () -> tenants.on(NODE).adopt("default", "ops", false));
             try (Operator operator = new Operator(cluster)) {
-                for (String listing : List.of("databases", "databases?replicas", "topology", "list-databases")) {
+                for (String listing : List.of("databases", "databases?replicas", "topology")) {
                     assertThat(operator.runUntilDone(NODE, listing)).doesNotContain("default");
                 }
             }

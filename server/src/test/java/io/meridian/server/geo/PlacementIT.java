@@ -87,7 +87,7 @@ final class PlacementIT {
         assertThat(operator.refusal("ap-1", "remove-group?run=1&group=" + placements.groupOf(homeOnly)))
                 .contains(homeOnly.name(), neighbour.name());
         assertThat(operator.runUntilDone("ap-1", "databases?name=" + two.name()))
-                .containsPattern("eu +eu,us\\n");
+                .containsPattern("eu +eu,us +active +tester ");
         assertThat(operator.post("us-1", "doctor").body()).doesNotContain("replica-missing", "few-replicas");
     }
 

@@ -281,7 +281,7 @@ class SleepIT {
     void operatorIsToldWhyNothingSleeps() {
         Tenant empty = tenants.create(first, "empty");
 
-        assertThat(operator.refusal(first, "sleep?name=nobody")).contains("there is no database nobody");
+        assertThat(operator.refusal(first, "sleep?name=nobody")).contains("has no database nobody; it has: ");
         assertThat(operator.refusal(first, "sleep?name=" + empty.name())).contains("has no keys on this node");
         assertThat(operator.runUntilDone(first, "sleep?all&dry-run")).contains("would be put to sleep");
     }
