@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads, updates and drops the copies that groups have of databases' records. Thread-safe; its methods block. */
-final class GroupRecords {
+public final class GroupRecords {
     /** A group whose leader has been silent for this long is not asked for a listing. */
     private static final long SILENT_MILLIS = 10_000;
 
@@ -73,7 +73,7 @@ final class GroupRecords {
     /** The managed databases of one group, in one timeline of it. */
     record Listed(Timeline timeline, DatabaseListing databases) {}
 
-    GroupRecords(GroupCalls groups) {
+    public GroupRecords(GroupCalls groups) {
         this.groups = groups;
     }
 
@@ -187,6 +187,15 @@ final class GroupRecords {
             }
         });
         return listed;
+    }
+
+    /** Whether a group lists an open database, or does not answer. */
+    public boolean mayHaveOpenDatabases(String group) {
+        try {
+            return !list(group).databases().recordHashes().isEmpty();
+        } catch (ControlException _) {
+            return true;
+        }
     }
 
     private Listed list(String group) {

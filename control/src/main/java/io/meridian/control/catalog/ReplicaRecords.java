@@ -3,7 +3,6 @@ package io.meridian.control.catalog;
 
 import io.meridian.control.common.BackgroundThread;
 import io.meridian.control.common.GroupCalls;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
@@ -53,7 +52,7 @@ final class ReplicaRecords implements AutoCloseable {
         }
 
         boolean canBeScanned() {
-            return isDue && replica.isReadable() && replica.featureLevel() >= FeatureLevels.LEVEL_3;
+            return isDue && replica.isReadable() && GroupCalls.hasLevel(replica);
         }
     }
 

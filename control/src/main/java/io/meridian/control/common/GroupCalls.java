@@ -118,10 +118,13 @@ public final class GroupCalls {
         }
     }
 
+    /** Whether this node knows a group to have the feature level for managed databases. */
     public boolean hasLevel(String group) {
-        return route(group)
-                .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_3)
-                .isPresent();
+        return route(group).map(GroupRoute::view).filter(GroupCalls::hasLevel).isPresent();
+    }
+
+    public static boolean hasLevel(GroupView view) {
+        return view.featureLevel() >= FeatureLevels.LEVEL_3;
     }
 
     private ControlException belowLevel(String group) {
@@ -169,7 +172,11 @@ public final class GroupCalls {
         }
     }
 
-    /** @param isNewest whether it must see the latest committed state */
+    /**
+     * Runs a query once.
+     *
+     * @param isNewest whether it must see the latest committed state
+     */
     public InternalProposer.Result readOnce(String group, int database, Args line, boolean isNewest) {
         try {
             return isNewest
@@ -208,11 +215,17 @@ public final class GroupCalls {
         return (failure.kind().mayBeApplied() ? Kind.UNKNOWN : Kind.UNAVAILABLE).error(answered + failure.line());
     }
 
+    /** Sleeps before a retry of something that has had no effect. */
     public static void pause(long millis) {
+        pause(millis, Kind.UNAVAILABLE);
+    }
+
+    /** Sleeps, and throws an error of this kind if the node stops meanwhile. */
+    public static void pause(long millis, Kind ifInterrupted) {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException _) {
-            throw ControlException.interrupted(Kind.UNAVAILABLE);
+            throw ControlException.interrupted(ifInterrupted);
         }
     }
 }

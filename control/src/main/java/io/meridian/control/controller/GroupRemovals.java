@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
+import io.meridian.control.common.GroupCalls;
 import io.meridian.control.operation.Outcome;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
@@ -61,7 +61,7 @@ public final class GroupRemovals {
     static boolean supportsManagedDatabases(Topology topology, Router router) {
         String metadataGroup = topology.metadataGroup().id().toString();
         return router.views().stream()
-                .anyMatch(view -> view.group().equals(metadataGroup) && view.featureLevel() >= FeatureLevels.LEVEL_3);
+                .anyMatch(view -> view.group().equals(metadataGroup) && GroupCalls.hasLevel(view));
     }
 
     /** Starts an operator's removal unless it has already started, and reports its progress. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
-import io.meridian.engine.FeatureLevels;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
@@ -101,7 +101,7 @@ public final class OnDemandGroups {
         return router.views().stream()
                 .anyMatch(view -> view.group().equals(group.id().toString())
                         && view.leader().isPresent()
-                        && view.featureLevel() >= FeatureLevels.LEVEL_3);
+                        && GroupCalls.hasLevel(view));
     }
 
     /** Whether a group that is not usable here is worth waiting for. */

@@ -31,7 +31,7 @@ public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore sto
         } catch (TimeoutException unavailable) {
             throw Kind.UNAVAILABLE.error("nothing was created: " + unavailable.getMessage());
         } catch (InterruptedException _) {
-            throw stopping();
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         }
     }
 
@@ -53,12 +53,7 @@ public record Allocator(OnDemandGroups groups, GroupLoads loads, RecordStore sto
         } catch (TimeoutException unavailable) {
             throw Kind.UNAVAILABLE.error(String.valueOf(unavailable.getMessage()));
         } catch (InterruptedException _) {
-            throw stopping();
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
         }
-    }
-
-    private static ControlException stopping() {
-        Thread.currentThread().interrupt();
-        return Kind.UNAVAILABLE.error("the node is stopping");
     }
 }

@@ -2,15 +2,10 @@
 package io.meridian.control.placement;
 
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.common.ControlException;
+import io.meridian.control.catalog.GroupRecords;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.records.RecordStore;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.FeatureLevels;
-import io.meridian.engine.Reply;
-import io.meridian.engine.database.OpenDatabases;
-import io.meridian.engine.family.catalog.DatabaseListing;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.TopologyEdit.RefusedException;
@@ -25,7 +20,7 @@ public record CatalogCensus(Router router, RecordStore store, DatabaseRecords re
         implements GroupRemovals.DatabaseSource {
     @Override
     public List<Database> current() throws RefusedException {
-        if (!store.trySync() && hasLevel(groups.metadataGroup())) {
+        if (!store.trySync() && groups.hasLevel(groups.metadataGroup())) {
             throw new RefusedException("the metadata group " + groups.metadataGroup()
                     + " does not answer, so this node may not know all databases");
         }
@@ -39,26 +34,6 @@ public record CatalogCensus(Router router, RecordStore store, DatabaseRecords re
 
     @Override
     public boolean mayHaveOpenDatabases(GroupId group) {
-        if (!hasLevel(group.toString())) {
-            return false;
-        }
-        DatabaseListing listing = new DatabaseListing();
-        try {
-            while (groups.read(group.toString(), OpenDatabases.SYSTEM_ID, listing.nextLine())
-                            .reply()
-                    instanceof Reply.Bulk(Bytes page)) {
-                if (!listing.add(page)) {
-                    return !listing.recordHashes().isEmpty();
-                }
-            }
-            return true;
-        } catch (ControlException _) {
-            return true;
-        }
-    }
-
-    private boolean hasLevel(String group) {
-        return router.views().stream()
-                .anyMatch(view -> view.group().equals(group) && view.featureLevel() >= FeatureLevels.LEVEL_3);
+        return groups.hasLevel(group.toString()) && new GroupRecords(groups).mayHaveOpenDatabases(group.toString());
     }
 }

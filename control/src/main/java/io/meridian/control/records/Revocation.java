@@ -63,20 +63,12 @@ public final class Revocation {
                         + " in other regions have it: repeat the request to confirm it");
             }
             if (isRetry) {
-                pause();
+                // No event signals that a node is back, or has synced its log.
+                GroupCalls.pause(GroupCalls.RETRY_MILLIS, Kind.UNKNOWN);
             }
             Predicate<Set<String>> isSafe =
                     nodes -> fatalLoss(topology, group, nodes).isEmpty();
             holders.addAll(groups.awaitOnDisk(entry, holders, isSafe, Duration.ofNanos(leftNanos)));
-        }
-    }
-
-    /** No event signals that a node is back, or has synced its log. */
-    private static void pause() {
-        try {
-            Thread.sleep(GroupCalls.RETRY_MILLIS);
-        } catch (InterruptedException _) {
-            throw ControlException.interrupted(Kind.UNKNOWN);
         }
     }
 

@@ -39,8 +39,6 @@ public final class UsageReader {
     /** How long to wait for the switch of a move to end. */
     private static final Duration SWITCH_WAIT = Duration.ofSeconds(3);
 
-    private static final Duration RETRY = Duration.ofMillis(50);
-
     private final GroupCalls groups;
     private final LongSupplier clock;
 
@@ -133,12 +131,7 @@ public final class UsageReader {
                 return;
             }
             left = disputed;
-            try {
-                Thread.sleep(RETRY); // no event tells this node that it has learned of a switch
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw Kind.UNAVAILABLE.error("the node is stopping");
-            }
+            GroupCalls.pause(GroupCalls.RETRY_MILLIS); // no event tells this node that it has learned of a switch
         }
     }
 

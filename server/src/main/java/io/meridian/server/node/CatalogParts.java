@@ -25,6 +25,7 @@ public final class CatalogParts implements AutoCloseable {
     private final ManagedDatabases databases;
     private final CatalogFollower follower;
     private final Reconciler reconciler;
+    private volatile Optional<DatabaseBackups> backups = Optional.empty();
     private volatile boolean isStarted;
 
     /** Fills the catalog from the data directory, so that the node knows its databases before clients connect. */
@@ -47,8 +48,10 @@ public final class CatalogParts implements AutoCloseable {
 
     /** Starts the backups of single databases. Call it before {@link #start}, and close the result first. */
     DatabaseBackups startBackups(NodeConfig config, Store store, InstantSource clock) {
-        return new DatabaseBackups(
+        DatabaseBackups started = new DatabaseBackups(
                 config.control(), config.backup(), new DatabaseBackups.Parts(store, groups, records, databases, clock));
+        backups = Optional.of(started);
+        return started;
     }
 
     /** Lets this node finish interrupted changes. All drop hooks and the group allocator must be in place. */
@@ -67,6 +70,7 @@ public final class CatalogParts implements AutoCloseable {
         follower.tick();
         if (isStarted) {
             reconciler.tick();
+            backups.ifPresent(DatabaseBackups::tick);
         }
     }
 

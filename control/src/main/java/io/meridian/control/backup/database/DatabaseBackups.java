@@ -5,6 +5,7 @@ import io.meridian.control.backup.BackupSettings;
 import io.meridian.control.backup.Targets;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.control.common.BackgroundThread;
 import io.meridian.control.common.ControlConfig;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.ControlException.Kind;
@@ -18,15 +19,12 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.store.Store;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,16 +46,13 @@ public final class DatabaseBackups implements AutoCloseable {
     /** The limit for a list, including the backups whose files have yet to be deleted. */
     private static final int LISTED_MAX = 64;
 
-    private static final long TICK_MILLIS = 1_000;
-
     /** Changes within this time share a tick. It also lets the thread of a finished job end first. */
-    private static final long SOON_MILLIS = 5;
+    private static final Duration TICK_DELAY = Duration.ofMillis(5);
 
     private final JobContext context;
     private final BackupJobs jobs;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("database-backups").factory());
-    private final AtomicBoolean isTickDue = new AtomicBoolean();
+    private final BackgroundThread thread = new BackgroundThread("database-backups");
+    private final Runnable tickSoon = thread.coalesced(this::startDueJobs, TICK_DELAY);
 
     /** Checks or changes other records in the transaction of a request; may throw to refuse it. */
     @FunctionalInterface
@@ -74,7 +69,7 @@ public final class DatabaseBackups implements AutoCloseable {
     public record Parts(
             Store store, GroupCalls groups, RecordStore records, ManagedDatabases databases, InstantSource clock) {}
 
-    /** Starts the background work. Call it before the catalog's reconciler starts, because it adds a drop hook. */
+    /** Call this before the catalog's reconciler starts, because it adds a drop hook. */
     public DatabaseBackups(ControlConfig config, Optional<BackupSettings> settings, Parts node) {
         long days = settings.map(set -> Math.ceilDiv(set.policy().keep().toMillis(), TimeUnit.DAYS.toMillis(1)))
                 .orElse(1L);
@@ -90,33 +85,22 @@ public final class DatabaseBackups implements AutoCloseable {
                         config.node().name()),
                 node.clock(),
                 Math.clamp(days, 1, DAILY_KEPT_MAX));
-        this.jobs = new BackupJobs(context, this::tickSoon);
+        this.jobs = new BackupJobs(context, tickSoon);
         node.databases().beforeDrop(this::deleteAll);
         node.records().onChange(_ -> {
             if (!context.lists().unfinished().isEmpty()) {
-                tickSoon();
+                tick();
             }
         });
-        var _ = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void tickSoon() {
-        try {
-            if (isTickDue.compareAndSet(false, true)) {
-                var _ = timer.schedule(this::tick, SOON_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        } catch (RejectedExecutionException _) {
-            LOG.debug("no backup is started, because the node is stopping");
-        }
+    /** Starts the work that is due. Call about once a second; does not block. */
+    public void tick() {
+        tickSoon.run();
     }
 
-    private void tick() {
-        isTickDue.set(false);
-        try {
-            jobs.tick();
-        } catch (RuntimeException | Error failed) { // The executor would silently cancel the task.
-            LOG.error("the backups of databases could not be started, and will be retried", failed);
-        }
+    private void startDueJobs() {
+        jobs.tick();
     }
 
     /** A database's backups, oldest first, as this node's copy of the records has them. */
@@ -330,7 +314,7 @@ public final class DatabaseBackups implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        thread.close();
         jobs.close();
         context.storage().close();
     }

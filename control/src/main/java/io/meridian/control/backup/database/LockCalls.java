@@ -4,8 +4,6 @@ package io.meridian.control.backup.database;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.Reply;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.family.dump.RestoreCommands;
@@ -28,11 +26,7 @@ record LockCalls(GroupCalls groups, String group, int database) {
         return lockIn(groups.write(group, database, line));
     }
 
-    RestoreLock lockIn(InternalProposer.Result result) {
-        if (result.reply() instanceof Reply.Bulk(Bytes encoded)) {
-            return RestoreLock.readFrom(new ByteReader(encoded));
-        }
-        throw JobException.retryable("group " + group + " answered: "
-                + (result.reply() instanceof Reply.Failure failure ? failure.line() : result.reply()));
+    static RestoreLock lockIn(InternalProposer.Result result) {
+        return RestoreLock.readFrom(new ByteReader(GroupCalls.bulkOf(result)));
     }
 }

@@ -97,7 +97,7 @@ final class PartWriter {
     private void awaitAcknowledgedWrites() throws InterruptedException {
         LockCalls calls = context.calls(replica.group(), database);
         InternalProposer.Result status = calls.readStatus();
-        if (calls.lockIn(status).isHeld()) {
+        if (LockCalls.lockIn(status).isHeld()) {
             throw JobException.retryable("a backup is being restored into the database");
         }
         long startNanos = System.nanoTime();
