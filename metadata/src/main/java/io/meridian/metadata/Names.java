@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import java.util.regex.Pattern;
 
 /** The format of cluster, region, node and database names. User names may also contain underscores. */
 public final class Names {
@@ -11,6 +12,9 @@ public final class Names {
     /** The valid format of user names, for error messages. */
     public static final String USER_EXPECTED = "a name of 1 to 63 lower-case letters, digits, hyphens and underscores"
             + " that starts and ends with a letter or digit";
+
+    /** What no label may contain: control characters, line breaks, unpaired surrogates, and invisible characters. */
+    public static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
     private static final int LENGTH_MAX = 63;
 

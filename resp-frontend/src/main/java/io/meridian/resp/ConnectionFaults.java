@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs the exception that ends a connection. Those that a client can cause must not fill the log. */
 final class ConnectionFaults {
-    private static final Logger LOG = LoggerFactory.getLogger(RespConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionFaults.class);
 
     private ConnectionFaults() {}
 

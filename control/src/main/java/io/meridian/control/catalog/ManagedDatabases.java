@@ -167,10 +167,15 @@ public final class ManagedDatabases {
 
     private ControlException missing(String uuid) {
         return findConfigured(uuid)
-                .map(database -> Kind.CONFLICT.error("database " + database.name()
-                        + " is defined in the nodes' configuration files: change it there, or run 'meridian admin adopt-database "
-                        + database.name() + "' first"))
+                .map(database -> notAdopted(database.name()))
                 .orElseGet(() -> Kind.NOT_FOUND.error("there is no such database"));
+    }
+
+    /** The error for a change of a configured database. */
+    public static ControlException notAdopted(String name) {
+        return Kind.CONFLICT.error(
+                "database " + name + " is defined in the nodes' configuration files: change it there, "
+                        + "or run 'meridian admin adopt-database " + name + "' first");
     }
 
     /** See {@link #update(String, UnaryOperator, Consumer)}. */

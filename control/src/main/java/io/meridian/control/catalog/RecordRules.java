@@ -34,9 +34,6 @@ final class RecordRules {
     private static final Pattern MARKS = Pattern.compile("\\p{M}");
     private static final Pattern OTHER_THAN_ALPHANUMERIC = Pattern.compile("[^a-z0-9]+");
 
-    /** Control characters, line breaks, unpaired surrogates, and invisible ones such as bidirectional overrides. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-
     private RecordRules() {}
 
     /** The fixed name of a created database: its label in the form of a DNS label, followed by its id. */
@@ -75,7 +72,7 @@ final class RecordRules {
         if (text.isEmpty() || text.length() > charsMax) {
             throw Kind.INVALID.error(what + " must have 1 to " + charsMax + " characters");
         }
-        if (UNPRINTABLE.matcher(text).find() || !text.strip().equals(text)) {
+        if (Names.UNPRINTABLE.matcher(text).find() || !text.strip().equals(text)) {
             throw Kind.INVALID.error(what + " must not contain control characters, or start or end with a space");
         }
     }

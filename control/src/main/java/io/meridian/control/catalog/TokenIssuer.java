@@ -6,23 +6,19 @@ import io.meridian.metadata.DatabaseToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecordOrBuilder;
 import io.meridian.proto.UserRecord;
+import io.meridian.router.acl.Hmac;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Makes the tokens of managed databases. With a key they are derived from the record, so that any node with that key
  * can show them again; without one they are random. Records hold only their digests. Thread-safe.
  */
 final class TokenIssuer {
-    private static final String ALGORITHM = "HmacSHA256";
-
     private final Optional<AccessToken> key;
     private final SecureRandom random = new SecureRandom();
 
@@ -63,17 +59,9 @@ final class TokenIssuer {
                 Integer.toString(record.getId()),
                 user,
                 Long.toString(record.getTokenGeneration()));
-        return key.map(secret -> DatabaseToken.of(record.getId(), hmac(secret, message)));
-    }
-
-    private static byte[] hmac(AccessToken secret, String message) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(HexFormat.of().parseHex(secret.sha256()), ALGORITHM));
-            return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, impossible);
-        }
+        return key.map(secret -> DatabaseToken.of(
+                record.getId(),
+                Hmac.sha256(HexFormat.of().parseHex(secret.sha256()), message.getBytes(StandardCharsets.UTF_8))));
     }
 
     private String randomToken(int id) {

@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.eviction.AccessClock;
@@ -20,7 +21,6 @@ import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.script.ScriptBudget;
-import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class GroupKeys {
     }
 
     public void featureLevel(int to) {
-        if (featureLevel < StorageLedger.LEVEL && to >= StorageLedger.LEVEL) {
+        if (featureLevel < FeatureLevels.LEVEL_3 && to >= FeatureLevels.LEVEL_3) {
             databases.forEach(auxiliary.storage()::touch);
         }
         featureLevel = to;

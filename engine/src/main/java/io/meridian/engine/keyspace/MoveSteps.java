@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
@@ -140,7 +141,7 @@ public final class MoveSteps {
             batch.add(chunk);
             long bytesBefore = keys.memoryBytes(database);
             MovedBatch.apply(batch, keys, database, version, types, nowMillis);
-            if (keys.featureLevel() >= StorageLedger.LEVEL) {
+            if (keys.featureLevel() >= FeatureLevels.LEVEL_3) {
                 storage.arrived(database, keys.memoryBytes(database) - bytesBefore, keys.wallSecond(nowMillis));
             }
         } else {

@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Digest;
 import io.meridian.engine.DueHeap;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.value.ValueTypes;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class Residency {
     /** A smaller database stays in memory: its stub and its file would cost about as much. */
     public static final long SLEEP_BYTES_MIN = 4 << 10;
-
-    /** Earlier versions can read neither snapshots with stubs nor the sections that name databases to expire. */
-    private static final int SLEEP_LEVEL = 3;
 
     private static final int NONE = -1;
 
@@ -157,7 +155,7 @@ public final class Residency {
     }
 
     void review(DatabaseKeys database) {
-        database.sleepBytesMax = group.featureLevel() >= SLEEP_LEVEL ? host.sleepBytesMax(database.id) : 0;
+        database.sleepBytesMax = group.featureLevel() >= FeatureLevels.LEVEL_3 ? host.sleepBytesMax(database.id) : 0;
         recount(database);
     }
 
@@ -193,7 +191,9 @@ public final class Residency {
     public @Nullable Departure beginSleep(int database) {
         DatabaseKeys keys = databases.find(database);
         boolean isPossible = keys != null && keys.stub == null && keys.size > 0 && database != pinned;
-        return isPossible && group.featureLevel() >= SLEEP_LEVEL ? new Departure(Objects.requireNonNull(keys)) : null;
+        return isPossible && group.featureLevel() >= FeatureLevels.LEVEL_3
+                ? new Departure(Objects.requireNonNull(keys))
+                : null;
     }
 
     /**

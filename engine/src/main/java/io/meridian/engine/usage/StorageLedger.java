@@ -4,6 +4,7 @@ package io.meridian.engine.usage;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Changed under the group's exclusive lock, read under its shared lock.
  */
 public final class StorageLedger {
-    /** The feature level from which storage is metered: {@code FeatureLevels.LEVEL_3}. */
-    public static final int LEVEL = 3;
 
     /** An awake database removes its expired keys sooner than this. */
     private static final long REFUND_SECONDS_MIN = 2;
@@ -76,7 +75,7 @@ public final class StorageLedger {
      * @param heldBytes the size of all keys of a database in this group, foreign ones included
      */
     public void endEntry(int featureLevel, long nowSecond, IntToLongFunction heldBytes) {
-        for (int i = 0; i < touchedCount && featureLevel >= LEVEL; i++) {
+        for (int i = 0; i < touchedCount && featureLevel >= FeatureLevels.LEVEL_3; i++) {
             record(touched[i], heldBytes.applyAsLong(touched[i]), nowSecond);
         }
         touchedCount = 0;

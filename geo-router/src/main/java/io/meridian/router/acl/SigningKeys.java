@@ -18,7 +18,7 @@ public final class SigningKeys {
 
     /** Creates the keys of one cluster. A restored copy with another name has other keys, even with the same secret. */
     public SigningKeys(AccessToken secret, String cluster) {
-        this.root = SigningKey.hmac(utf8(secret.sha256()), utf8("meridian signing keys 1 " + cluster));
+        this.root = Hmac.sha256(utf8(secret.sha256()), utf8("meridian signing keys 1 " + cluster));
     }
 
     /** The key that belongs to a user's token. */
@@ -28,7 +28,7 @@ public final class SigningKeys {
 
     /** Clients store the result, so this derivation must never change. */
     SigningKey of(int databaseId, String database, String user, String digest) {
-        byte[] key = SigningKey.hmac(root, utf8(databaseId + " " + digest + " " + user));
+        byte[] key = Hmac.sha256(root, utf8(databaseId + " " + digest + " " + user));
         return new SigningKey(database + "/" + user, HexFormat.of().formatHex(key));
     }
 

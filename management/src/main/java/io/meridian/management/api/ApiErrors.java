@@ -3,17 +3,14 @@ package io.meridian.management.api;
 
 import io.meridian.control.common.ControlException;
 import io.meridian.http.HttpException;
+import io.meridian.metadata.Names;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** The errors of the API. Their messages reach clients and audit logs, so they must not quote a secret. */
 public final class ApiErrors {
     private static final int NAME_CHARS_MAX = 100;
-
-    /** Control characters, line breaks, unpaired surrogates, and invisible ones such as bidirectional overrides. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
     private ApiErrors() {}
 
@@ -75,7 +72,7 @@ public final class ApiErrors {
         if (text.isEmpty()
                 || text.length() > NAME_CHARS_MAX
                 || !text.strip().equals(text)
-                || UNPRINTABLE.matcher(text).find()) {
+                || Names.UNPRINTABLE.matcher(text).find()) {
             throw invalid("'" + field + "' must have 1 to " + NAME_CHARS_MAX
                     + " characters, no control characters, and no space at either end");
         }

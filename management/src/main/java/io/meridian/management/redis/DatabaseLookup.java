@@ -3,7 +3,6 @@ package io.meridian.management.redis;
 
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.management.api.ApiCall;
-import io.meridian.management.api.ApiErrors;
 import io.meridian.management.identity.Principal;
 import io.meridian.proto.DatabaseRecord;
 import java.util.Comparator;
@@ -39,8 +38,7 @@ public final class DatabaseLookup {
     public DatabaseRecord requireManaged(ApiCall call, String id) {
         DatabaseRecord record = require(call, id);
         if (isConfigured(record)) {
-            throw ApiErrors.conflict("database " + record.getName() + " is defined in the nodes' configuration files:"
-                    + " change it there, or run 'meridian admin adopt-database " + record.getName() + "' first");
+            throw ManagedDatabases.notAdopted(record.getName());
         }
         return record;
     }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.cli;
 
+import io.meridian.metadata.Names;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Makes text from a server or another user safe for a terminal or a shell. */
 final class Terminal {
-    /** Control characters, line breaks, unpaired surrogates, and invisible ones such as bidirectional overrides. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@%+-]*");
 
@@ -16,7 +15,7 @@ final class Terminal {
 
     /** Replaces each unprintable character by its JSON escape. */
     static String printable(String text) {
-        return UNPRINTABLE
+        return Names.UNPRINTABLE
                 .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(
                         found.group().chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining())));
