@@ -49,7 +49,8 @@ public enum Limit {
 
     /** Completes the phrase "must be ...". */
     public String range() {
-        return "from " + min + " to " + max + (isUnlimitedAtZero() ? ", or 0 for no limit" : "");
+        String zero = this == SLEEP_AFTER_MILLIS ? "never" : "no limit";
+        return "from " + min + " to " + max + (isUnlimitedAtZero() ? ", or 0 for " + zero : "");
     }
 
     /** Whether a value allows more than these limits do. */

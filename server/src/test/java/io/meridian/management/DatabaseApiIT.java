@@ -145,8 +145,8 @@ final class DatabaseApiIT {
                 Map.entry("{'name':'\\ud800','primary_region':'us'}", "control characters"),
                 Map.entry("{'name':'" + "x".repeat(101) + "','primary_region':'us'}", "1 to 100 characters"),
                 Map.entry(start + "'database_name':'twice'}", "has a field twice"),
-                Map.entry(start + "'plan':'gold'}", "there is no such plan; the plans are free, payg"),
-                Map.entry(start + "'plan':'internal'}", "there is no such plan"),
+                Map.entry(start + "'plan':'gold'}", "there is no plan 'gold'; the plans are free, payg"),
+                Map.entry(start + "'plan':'internal'}", "there is no plan 'internal'"),
                 Map.entry(start + "'budget':'20'}", "'budget' must be an integer"),
                 Map.entry(start + "'budget':1.5}", "'budget' must be an integer"),
                 Map.entry(start + "'budget':-1}", "must not be negative"),
@@ -206,7 +206,7 @@ final class DatabaseApiIT {
                         .contains("OOM"));
 
         alice.send("PATCH", path, "{'database_name':'Large','limits':{'connections':6}}")
-                .fails(403, "exceeds the database's plan");
+                .fails(403, "exceeds the 5 of plan");
         alice.send("PATCH", path, "{'limits':{'time_per_minute_millis':0}}").fails(403, "exceeds");
         assertThat(alice.get(path).ok().get("database_name").asText()).isEqualTo("Small");
         root.send("PATCH", path, "{'limits':{'connections':50}}").ok();
@@ -344,7 +344,7 @@ final class DatabaseApiIT {
         assertThat(meridian("rotate-tokens", "cli").output()).contains("mdb_").isNotEqualTo(created.output());
         assertThat(meridian("update", "cli", "--plan=gold"))
                 .matches(result ->
-                        result.status() == ExitCode.DATA && result.output().contains("no such plan"));
+                        result.status() == ExitCode.DATA && result.output().contains("no plan 'gold'"));
         assertThat(meridian("update", "cli", "--limit=memory=1").output()).contains("the limits are maxmemory, ");
         assertThat(meridian("delete", "cli", "--yes").output()).isEqualTo("deleted cli\n");
         assertThat(meridian("show", "cli"))

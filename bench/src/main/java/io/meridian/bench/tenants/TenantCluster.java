@@ -22,7 +22,7 @@ final class TenantCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration SNAPSHOT_POLL = Duration.ofMillis(100);
     private static final String ASLEEP = "meridian_sleep_databases";
-    private static final String SLEEPS = "meridian_sleep_sleeps_total";
+    private static final String SLEEPS = "meridian_sleep_transitions_total";
     private static final String SNAPSHOTS = "meridian_group_snapshots_saved_total";
 
     private final MeridianRegion region;

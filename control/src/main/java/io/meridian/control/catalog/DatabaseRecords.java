@@ -254,7 +254,7 @@ public final class DatabaseRecords {
         return Kind.CONFLICT.error("there is already a database named '" + record.getLabel() + "'");
     }
 
-    /** Starts a database's deletion, from which there is no way back. */
+    /** Starts a database's deletion, which is irreversible. */
     static DatabaseRecord writeDeleting(RecordBatch batch, DatabaseRecord record) {
         if (record.getState() == State.DELETING) {
             return record;

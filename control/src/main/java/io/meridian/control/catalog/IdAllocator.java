@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class IdAllocator {
     private static final Logger LOG = LoggerFactory.getLogger(IdAllocator.class);
 
-    /** Holds {@code timeline next:varint}: the lowest id that no node has reserved, and who says so. */
+    /** Holds {@code timeline next:varint}: the lowest id that no node has reserved, and when that was written. */
     private static final String KEY = "catalog/next-id";
 
     private static final int FIRST = OpenDatabases.SYSTEM_ID + 1;

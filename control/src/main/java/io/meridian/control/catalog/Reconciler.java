@@ -169,7 +169,7 @@ public final class Reconciler implements AutoCloseable {
     private void compare(String group, GroupRecords.Listed listed) {
         Map<Integer, Integer> hashes = listed.databases().recordHashes();
         BitSet dropped = listed.databases().dropped();
-        // A deletion that is under way gets its time, so that its hooks do not run twice at once.
+        // A deletion that is under way gets a grace period, so that its hooks do not run twice at once.
         IntConsumer held =
                 id -> schedule(id, Set.of(group), records.isDeleted(id) && !records.isGone(id) ? GRACE_NANOS : 0);
         Set<String> existing = groups.topology().groups().stream()
@@ -211,7 +211,7 @@ public final class Reconciler implements AutoCloseable {
         }
     }
 
-    /** Turns the changes whose authors have had their time into pending, or into one comparison if they are many. */
+    /** Schedules a check of each change whose grace period has ended, or one comparison if they are many. */
     private void takeDueChanges() {
         List<Map.Entry<Integer, Long>> due = changed.entrySet().stream()
                 .filter(change -> isDue(change.getValue()))

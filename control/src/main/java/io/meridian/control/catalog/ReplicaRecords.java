@@ -56,7 +56,7 @@ final class ReplicaRecords implements AutoCloseable {
         }
     }
 
-    /** @param listener receives the ids about which the replicas may have something new to say */
+    /** @param listener receives the ids whose copies may have changed */
     ReplicaRecords(GroupCalls groups, DatabaseRecords records, Consumer<Set<Integer>> listener) {
         this.groups = groups;
         this.records = records;

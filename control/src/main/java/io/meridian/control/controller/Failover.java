@@ -184,8 +184,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
         }
         return margins.entrySet().stream()
                 .filter(margin -> margin.getValue() <= 0)
-                .map(margin -> "too few replicas of the metadata group respond in region " + margin.getKey()
-                        + ": DELETED DATABASES, OLD TOKENS AND REVOKED KEYS MAY COME BACK if only that region has "
+                .map(margin -> "warning: too few replicas of the metadata group respond in region " + margin.getKey()
+                        + ". Deleted databases, old tokens and revoked keys may come back if only that region has "
                         + "their revocation. Wait for it if you can");
     }
 

@@ -201,12 +201,13 @@ final class Relocations {
         return queue.entrySet().stream()
                 .filter(entry -> entry.getValue().failures() >= REPORTED_FAILURES)
                 .limit(FINDINGS_MAX)
-                .map(entry -> new Finding(
-                        Finding.Severity.WARNING,
-                        "placement-pending",
-                        "database " + nameOf(entry.getKey()) + " is not where its owner wants it: "
-                                + entry.getValue().problem(),
-                        "It is served where it is. The cluster keeps trying, and finishes once that problem is fixed."))
+                .map(
+                        entry -> new Finding(
+                                Finding.Severity.WARNING,
+                                "placement-pending",
+                                "database " + nameOf(entry.getKey()) + " has not reached its requested placement: "
+                                        + entry.getValue().problem(),
+                                "It is still served from its current group. The cluster keeps trying, and finishes once that problem is fixed."))
                 .toList();
     }
 }

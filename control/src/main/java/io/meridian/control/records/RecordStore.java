@@ -190,7 +190,7 @@ public final class RecordStore implements AutoCloseable {
         }
         if (!(result.reply() instanceof Reply.Int(long revision))) {
             throw result.reply() instanceof Reply.Failure failure && failure.kind() == FailureKind.OOM
-                    ? Kind.CONFLICT.error(failure.detail() + ": delete some first")
+                    ? Kind.CONFLICT.error(failure.detail() + ": delete databases, teams or API keys first")
                     : GroupCalls.errorOf(result);
         }
         if (!awaitNearest(Timeline.of(result.entry()), revision)) {

@@ -8,8 +8,8 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.router.route.GroupRoute;
 
 /**
- * One line of a group's log. A failover or a restore starts another, which may lack the end of this one and reuses its
- * indexes and revisions.
+ * One timeline of a group's log. A failover or a restore starts another, which may lack the end of this one and reuses
+ * its indexes and revisions.
  */
 public record Timeline(long incarnation, long epoch) {
     /** The timeline of a node that has fetched nothing yet. */

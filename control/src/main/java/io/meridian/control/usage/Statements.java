@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Draws up monthly statements. One is either complete or not returned at all. Thread-safe; its methods block, and throw
+ * Computes monthly statements. One is either complete or not returned at all. Thread-safe; its methods block, and throw
  * {@link ControlException}.
  */
 public final class Statements {

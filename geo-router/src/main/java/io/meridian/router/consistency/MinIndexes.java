@@ -15,8 +15,7 @@ public final class MinIndexes {
     private final Supplier<List<GroupRoute>> routes;
     private final SessionTokens tokens;
     // The ordinals of the routes that the session has used, usually one. The node may have had thousands, because
-    // groups
-    // come and go. The next three arrays have the same order.
+    // groups come and go. The next three arrays have the same order.
     private int[] ordinals = {};
     private long[] indexes = {};
     // The incarnation of each index. 0 means unknown, and such an index applies to any incarnation.

@@ -22,7 +22,7 @@ public final class DatabaseQuota {
     /** One second's commands may run without delay, and another second's may wait. */
     private static final RateLimiter LIMITER = new RateLimiter(SECOND_NANOS, 2 * SECOND_NANOS);
 
-    /** Beyond its budget a database waits for nothing: a delay would not tell its clients what is wrong. */
+    /** Over its budget, excess commands are refused, not delayed: a delay would not tell clients what is wrong. */
     private static final RateLimiter THROTTLE = new RateLimiter(SECOND_NANOS, SECOND_NANOS);
 
     private volatile Limits limits;

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * Limits how often each client may present a wrong key. An IPv6 client is its /64 network. Thread-safe.
  *
- * <p>A full table forgets the client that failed longest ago, so that no number of strangers blocks anyone else.
+ * <p>A full table forgets the client that failed longest ago, so that it blocks no new client.
  */
 public final class FailedLogins {
     public static final int BURST = 10;

@@ -10,7 +10,9 @@ import io.meridian.management.plan.Plan;
 import io.meridian.metadata.AddressList;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Limit;
+import io.meridian.metadata.Names;
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.PlacementRecord;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -131,7 +133,10 @@ final class DatabaseEdit {
             Plan plan = offered.stream()
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> ApiErrors.invalid("there is no such plan; the plans are "
+                    .orElseThrow(() -> ApiErrors.invalid((Names.isUserName(name)
+                                    ? "there is no plan '" + name + "'"
+                                    : "the plan's name is malformed")
+                            + "; the plans are "
                             + offered.stream().map(Plan::name).collect(Collectors.joining(", "))));
             record.setPlan(plan.name()).setLimits(plan.limits());
             changed.add("plan " + plan.name());
@@ -154,13 +159,12 @@ final class DatabaseEdit {
             throw ApiErrors.invalid("'limits." + limit.field() + "' must be " + limit.range());
         }
         // What an operator has granted may be kept or lowered.
-        boolean exceedsPlan = options.plans()
-                .find(record.getPlan())
-                .map(plan -> limit.exceeds(value, plan.limits()))
-                .orElse(true);
-        if (!caller.isOperator() && exceedsPlan && limit.exceeds(value, record.getLimits())) {
-            throw ApiErrors.forbidden("'limits." + limit.field()
-                    + "' exceeds the database's plan: choose another plan, or ask an operator");
+        LimitsRecord ofPlan =
+                options.plans().find(record.getPlan()).map(Plan::limits).orElse(record.getLimits());
+        if (!caller.isOperator() && limit.exceeds(value, ofPlan) && limit.exceeds(value, record.getLimits())) {
+            Long allowed = limit.of(ofPlan);
+            throw ApiErrors.forbidden("'limits." + limit.field() + "' exceeds the " + allowed + " of plan '"
+                    + record.getPlan() + "': choose another plan, or ask an operator");
         }
         limit.set(record.getLimitsBuilder(), value);
         changed.add(limit.field() + " " + value);

@@ -142,11 +142,11 @@ final class ServingMeters {
                 Map.of(),
                 sleep::sleepingBytes);
         meters.gauge(
-                "meridian.sleep.damaged",
+                "meridian.sleep.damaged.files",
                 "Sleeping databases whose file is unusable and has not been replaced.",
                 Map.of(),
                 sleep::damagedCount);
-        meters.count("meridian.sleep.sleeps", "Times that a database left memory.", Map.of(), sleep::sleeps);
+        meters.count("meridian.sleep.transitions", "Times that a database left memory.", Map.of(), sleep::sleeps);
         meters.count("meridian.sleep.repairs", "Unusable files replaced by a peer's copy.", Map.of(), sleep::repairs);
         meters.histogram(
                 "meridian.sleep.wake.seconds",

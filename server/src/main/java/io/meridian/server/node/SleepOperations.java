@@ -111,9 +111,8 @@ final class SleepOperations {
     }
 
     private String summary() {
-        return "asleep on this node: " + store.sleep().sleepingCount() + ", with "
-                + store.sleep().sleepingBytes() + " bytes; in memory: "
-                + store.sleep().residentBytes() + " bytes";
+        return "databases asleep on this node: " + store.sleep().sleepingCount() + " ("
+                + store.sleep().sleepingBytes() + " bytes); " + store.sleep().residentBytes() + " bytes are resident";
     }
 
     List<Finding> findings() {

@@ -106,7 +106,7 @@ final class RevocationIT {
             cluster.start("eu-1");
             Await.until(
                     "the dry run finds the other region",
-                    () -> !operator.runUntilDone("us-1", dryRun).contains("MAY COME BACK"));
+                    () -> !operator.runUntilDone("us-1", dryRun).contains("may come back"));
             operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
 
             Await.until("the new token works", () -> admits(cluster, "us-1", token));
