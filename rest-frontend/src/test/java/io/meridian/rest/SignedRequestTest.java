@@ -31,6 +31,7 @@ class SignedRequestTest {
         return rest.node()
                 .router()
                 .credentials()
+                .signed()
                 .signingKey(0, Bytes.of(user), Bytes.of(password))
                 .orElseThrow();
     }

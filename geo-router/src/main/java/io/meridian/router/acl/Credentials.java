@@ -55,15 +55,6 @@ public final class Credentials {
     private static final Reply.Failure BAD_NAME =
             new Reply.Failure("ERR Usernames can't contain '+' or '/': a login name has the form database/user+level");
 
-    private static final Reply.Failure NO_SIGNATURES =
-            new Reply.Failure("ERR signed requests are not available: this node has no management.token-key");
-
-    /** Each of a user's passwords has its own signing key, and a signature is checked against the newest ones. */
-    private static final int SIGNING_KEYS_MAX = 8;
-
-    private static final Reply.Failure CANNOT_SIGN = new Reply.Failure("ERR only the newest " + SIGNING_KEYS_MAX
-            + " passwords of a user with a name in printable ASCII have signing keys");
-
     /** A password of this length is assumed to be unguessable. ACL GENPASS creates longer ones. */
     private static final int STRONG_BYTES = 32;
 
@@ -73,7 +64,7 @@ public final class Credentials {
     private final PasswordIndex passwords = new PasswordIndex();
     private final CatalogRefreshes refreshes;
     private final Set<String> configuredNames;
-    private volatile Optional<SigningKeys> signingKeys = Optional.empty();
+    private final SignedLogins signed;
 
     public Credentials(Catalog catalog, CommandTable commands) {
         this.catalog = catalog;
@@ -84,6 +75,7 @@ public final class Credentials {
                 .flatMap(database -> database.users().stream())
                 .map(User::name)
                 .collect(Collectors.toUnmodifiableSet());
+        this.signed = new SignedLogins(this, catalog, users, refreshes);
     }
 
     /** Sets the clock that times the refreshes of the catalog. */
@@ -98,6 +90,10 @@ public final class Credentials {
 
     public Catalog catalog() {
         return catalog;
+    }
+
+    public SignedLogins signed() {
+        return signed;
     }
 
     public ActiveUsers users() {
@@ -260,7 +256,7 @@ public final class Credentials {
     }
 
     /** Runs a lookup, and throws if it fails while the users are unknown, because the user may yet exist. */
-    private Optional<Access> orNotLoaded(DatabaseUsers of, Supplier<Optional<Access>> lookup) {
+    Optional<Access> orNotLoaded(DatabaseUsers of, Supplier<Optional<Access>> lookup) {
         // Read before the lookup, as in findConfigured.
         boolean areKnown = of.current().isKnown();
         Optional<Access> found = lookup.get();
@@ -436,7 +432,7 @@ public final class Credentials {
     /**
      * The access of a user through one of its passwords. A revoked token stays invalid even if the user becomes nopass.
      */
-    private Optional<Access> byPassword(DatabaseUsers of, Bytes name, String digest, Optional<Consistency> level) {
+    Optional<Access> byPassword(DatabaseUsers of, Bytes name, String digest, Optional<Consistency> level) {
         return of.current().has(name, digest) ? lookUp(of, name, digest, level) : Optional.empty();
     }
 
@@ -452,70 +448,6 @@ public final class Credentials {
                     return TOKEN_PREFIX
                             + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
                 });
-    }
-
-    /** Enables signed requests. Call this before clients connect. */
-    public void acceptSignatures(SigningKeys keys) {
-        signingKeys = Optional.of(keys);
-    }
-
-    /** Empty if this node has no secret from which to derive them. */
-    public Optional<SigningKeys> signingKeys() {
-        return signingKeys;
-    }
-
-    /** A user's signing key; empty if the password is wrong or the user does not exist. */
-    public Optional<SigningKey> signingKey(int database, Bytes user, Bytes password) {
-        SigningKeys keys = signingKeys.orElseThrow(() -> new CommandException(NO_SIGNATURES));
-        String digest = AclUser.digestOf(password);
-        return users.of(database)
-                .flatMap(of -> byPassword(of, user, digest, Optional.empty()).map(access -> {
-                    if (!signingDigests(of, user).contains(digest)
-                            || !access.user().chars().allMatch(c -> c >= ' ' && c < 127)) {
-                        throw new CommandException(CANNOT_SIGN);
-                    }
-                    return keys.of(database, access.database(), access.user(), digest);
-                }));
-    }
-
-    /**
-     * Authenticates by a signature. Throws CommandException like {@link #open(Bytes)}.
-     *
-     * @param keyId {@code database/user}
-     * @param hasSigned whether the signature was made with this key
-     */
-    public Optional<Access> openSigned(String keyId, Predicate<SigningKey> hasSigned) {
-        int slash = keyId.indexOf('/');
-        SigningKeys keys = signingKeys.orElse(null);
-        if (slash < 0 || keys == null) {
-            return Optional.empty();
-        }
-        String database = keyId.substring(0, slash);
-        OptionalInt managed = catalog.find(database)
-                .map(known -> known.isManaged() ? OptionalInt.of(known.id()) : OptionalInt.empty())
-                .orElseGet(() -> CatalogRefreshes.idInName(database));
-        return refreshes.lookUp(
-                database, managed, () -> findSigner(keys, database, keyId.substring(slash + 1), hasSigned));
-    }
-
-    private Optional<Access> findSigner(
-            SigningKeys keys, String database, String name, Predicate<SigningKey> hasSigned) {
-        Bytes user = Bytes.of(name);
-        return catalog.find(database)
-                .map(users::of)
-                .flatMap(of -> orNotLoaded(
-                        of,
-                        () -> signingDigests(of, user).stream()
-                                .filter(digest -> hasSigned.test(keys.of(of.id(), database, name, digest)))
-                                .findFirst()
-                                .flatMap(digest -> byPassword(of, user, digest, Optional.empty()))));
-    }
-
-    private static List<String> signingDigests(DatabaseUsers of, Bytes name) {
-        AclUser user = of.current().all().get(name);
-        return user == null
-                ? List.of()
-                : user.passwords().reversed().stream().limit(SIGNING_KEYS_MAX).toList();
     }
 
     /** Whether any user has a password; false only if the anonymous database is the only one and has none. */

@@ -427,7 +427,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
 
     @Override
     public Optional<Reply> signingKey(Bytes user, Bytes password) {
-        Optional<SigningKey> key = credentials.signingKey(databaseId(), user, password);
+        Optional<SigningKey> key = credentials.signed().signingKey(databaseId(), user, password);
         if (key.isEmpty()) {
             deniedPassword(user, "SIGNINGKEY");
         }

@@ -61,7 +61,7 @@ public final class SingleNode implements AutoCloseable {
 
     private SingleNode(Credentials credentials, int queueBytesMax, long requestBudgetBytes, CommandTable commands) {
         this.replica = new EngineReplica("us/0", "us-1", commands);
-        credentials.acceptSignatures(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
+        credentials.signed().enable(new SigningKeys(AccessToken.of("the-signing-secret"), "test"));
         this.router = new Router(
                 new Router.Settings(
                         "us-1", REQUEST_MILLIS, REQUEST_MILLIS, KEY_BYTES_MAX, queueBytesMax, requestBudgetBytes),

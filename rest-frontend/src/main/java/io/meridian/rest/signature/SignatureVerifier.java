@@ -77,7 +77,7 @@ public final class SignatureVerifier {
      * @throws RestException for a fault that has nothing to do with the key
      */
     public Optional<Verified> verify(HttpRequest request, boolean isTls) throws RestException {
-        if (router.credentials().signingKeys().isEmpty()) {
+        if (router.credentials().signed().signingKeys().isEmpty()) {
             throw invalid("this node has no management.token-key");
         }
         MessageSignature signature = MessageSignature.in(request.headers());
@@ -96,7 +96,8 @@ public final class SignatureVerifier {
         BodyDigest body = signature.covers(BodyDigest.HEADER) ? BodyDigest.in(request.headers()) : BodyDigest.NO_BODY;
         byte[] base = signature.base(request, isTls);
         return router.credentials()
-                .openSigned(keyId, key -> MessageDigest.isEqual(key.sign(base), signature.value()))
+                .signed()
+                .open(keyId, key -> MessageDigest.isEqual(key.sign(base), signature.value()))
                 .map(access -> new Verified(
                         access,
                         new RestRequest.Signature(

@@ -37,7 +37,7 @@ public final class CatalogParts implements AutoCloseable {
                 config.catalog().databasesMax(),
                 config.limits().maxMemoryPolicy());
         settings.tokenKey()
-                .ifPresent(key -> router.credentials().acceptSignatures(new SigningKeys(key, config.cluster())));
+                .ifPresent(key -> router.credentials().signed().enable(new SigningKeys(key, config.cluster())));
         this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);

@@ -80,7 +80,7 @@ final class ConsoleListener implements AutoCloseable {
                                 serving.restAddress(),
                                 config.respAddress(config.node()),
                                 certificates.isPresent()),
-                        serving.router().credentials().signingKeys(),
+                        serving.router().credentials().signed().signingKeys(),
                         audit));
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>(
