@@ -3,7 +3,8 @@ package io.meridian.engine;
 
 /** What a database's id says about it. */
 public final class DatabaseIds {
-    private static final int CONFIGURED_MAX = 65_535;
+    /** The highest id of a configured database. Databases that are created at run time have higher ones. */
+    public static final int CONFIGURED_MAX = 65_535;
 
     private DatabaseIds() {}
 

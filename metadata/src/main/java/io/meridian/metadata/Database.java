@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.placement.Layout;
@@ -39,12 +40,9 @@ public record Database(
         TimeLimits time,
         Optional<Duration> sleepAfter,
         Optional<DatabaseRecord> record) {
-    /** The highest id of a configured database. Databases that are created at run time have higher ones. */
-    public static final int CONFIGURED_ID_MAX = 65_535;
-
     public Database {
         Names.require(name);
-        int idMax = record.isPresent() ? DatabaseMap.IDS_MAX - 1 : CONFIGURED_ID_MAX;
+        int idMax = record.isPresent() ? DatabaseMap.IDS_MAX - 1 : DatabaseIds.CONFIGURED_MAX;
         if (id < 0 || id > idMax) {
             throw new IllegalArgumentException("a database's id is from 0 to " + idMax + ", not " + id);
         }
@@ -122,12 +120,7 @@ public record Database(
 
     /** Whether it was created at run time. An adopted database keeps the behaviour of a configured one. */
     public boolean isCreated() {
-        return isCreated(id);
-    }
-
-    /** Whether this is the id of a database that was created at run time. */
-    public static boolean isCreated(int id) {
-        return id > CONFIGURED_ID_MAX;
+        return DatabaseIds.isCreated(id);
     }
 
     public RegionId home() {

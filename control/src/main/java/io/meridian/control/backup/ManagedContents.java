@@ -3,10 +3,10 @@ package io.meridian.control.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
@@ -41,7 +41,7 @@ record ManagedContents(Map<Integer, DatabaseRecord> records, BitSet dropped, Map
     }
 
     boolean isManaged(int id) {
-        return Database.isCreated(id) || records.containsKey(id);
+        return DatabaseIds.isCreated(id) || records.containsKey(id);
     }
 
     /** The databases that the restored group serves, unless another group knows of a later move. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Database;
@@ -113,7 +114,7 @@ final class MovedDatabases {
         }
         for (String home : effective.groups()) {
             String moved = "keys of database '" + database.name() + "' have moved to group " + home;
-            if (!saved.contains(home) && Database.isCreated(database.id())) {
+            if (!saved.contains(home) && DatabaseIds.isCreated(database.id())) {
                 // It may have been deleted since. Only the catalog knows, and that is checked too.
                 continue;
             }
@@ -135,7 +136,7 @@ final class MovedDatabases {
     private boolean hasLeft(Subject database, String group, Layout layout) throws IOException {
         Summary summary = of(group);
         return summary.dropped().get(database.id())
-                || (Database.isCreated(database.id())
+                || (DatabaseIds.isCreated(database.id())
                         && !summary.residences().containsKey(database.id())
                         && layout.fences().stream()
                                 .anyMatch(fence ->

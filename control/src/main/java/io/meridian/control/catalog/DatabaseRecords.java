@@ -9,6 +9,7 @@ import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecord.State;
@@ -194,7 +195,7 @@ public final class DatabaseRecords {
 
     /** The deleted ids of adopted databases. */
     IntStream goneAdoptedIds() {
-        return IntStream.rangeClosed(0, Database.CONFIGURED_ID_MAX / PAGE_IDS)
+        return IntStream.rangeClosed(0, DatabaseIds.CONFIGURED_MAX / PAGE_IDS)
                 .flatMap(page -> bitsOf(store.get(DELETED + page).map(StoredRecord::value)).stream()
                         .map(bit -> page * PAGE_IDS + bit));
     }

@@ -117,25 +117,7 @@ public final class ManagedDatabases {
         return creations.create(draft, requestId, alsoDo);
     }
 
-    /**
-     * Finds an active database, or a configured one, which has no owner and revision 0. While the metadata group has no
-     * leader, this answers from the node's copy.
-     */
-    public Optional<DatabaseRecord> find(String uuid) {
-        var _ = store.trySync();
-        return findActive(uuid).or(() -> findConfigured(uuid).map(this::describe));
-    }
-
-    /** An owner's active databases, in order of id; as current as {@link #find}. */
-    public List<DatabaseRecord> list(String owner) {
-        var _ = store.trySync();
-        return records.all()
-                .filter(record ->
-                        record.getState() == State.ACTIVE && record.getOwner().equals(owner))
-                .toList();
-    }
-
-    /** The configured databases that have not been adopted, as {@link #find} describes them. Does not block. */
+    /** The configured databases that have not been adopted, without an owner and at revision 0. Does not block. */
     public List<DatabaseRecord> listConfigured() {
         return configured.all().stream()
                 .filter(this::isUnadopted)

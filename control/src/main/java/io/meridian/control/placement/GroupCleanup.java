@@ -4,7 +4,7 @@ package io.meridian.control.placement;
 import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.controller.GroupRemovals;
 import io.meridian.control.controller.OnDemandGroups;
-import io.meridian.metadata.Database;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
@@ -82,7 +82,7 @@ final class GroupCleanup {
 
     /** An adopted database keeps its layout, which nodes check at start for as long as their files have it. */
     private boolean isGone(int id) {
-        return id > Database.CONFIGURED_ID_MAX && records.find(id).isEmpty() && records.isDeleted(id);
+        return DatabaseIds.isCreated(id) && records.find(id).isEmpty() && records.isDeleted(id);
     }
 
     /** Starts the timers of new tasks, and returns whether any is due. Takes time per group, not per database. */

@@ -7,6 +7,7 @@ import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.router.Router;
@@ -120,7 +121,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         }
         Optional<Integer> unknown = folders.stream()
                 .flatMap(folder -> folder.tallies().keySet().stream())
-                .filter(id -> id <= Database.CONFIGURED_ID_MAX && nameOf(id).isEmpty())
+                .filter(id -> !DatabaseIds.isCreated(id) && nameOf(id).isEmpty())
                 .findFirst();
         if (unknown.isPresent()) {
             return Outcome.refused("nothing was replayed: there are writes for the database with id " + unknown.get()
@@ -163,7 +164,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             if (!selected.test(id)) {
                 return false;
             }
-            if (catalog.find(id).isEmpty() && (id > Database.CONFIGURED_ID_MAX || catalog.isDeleted(id))) {
+            if (catalog.find(id).isEmpty() && (DatabaseIds.isCreated(id) || catalog.isDeleted(id))) {
                 gone.add(id);
             }
             return !gone.contains(id);

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -31,7 +32,7 @@ public final class ScriptBudget {
     public static final long SCRIPT_STEPS_MAX = 100_000_000;
 
     /** The feature level from which each database has its own budget. */
-    public static final int SEPARATE_LEVEL = 3;
+    public static final int SEPARATE_LEVEL = FeatureLevels.LEVEL_3;
 
     /** The lowest step limit that a database can have. */
     public static final long SCRIPT_STEPS_MIN = 10_000;

@@ -2,10 +2,10 @@
 package io.meridian.router.acl;
 
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.metadata.Catalog;
-import io.meridian.metadata.Database;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.RouterErrors;
@@ -59,7 +59,7 @@ final class CatalogRefreshes {
     static OptionalInt idInName(String name) {
         Matcher parts = CREATED_NAME.matcher(name);
         int id = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
-        return Database.isCreated(id) ? OptionalInt.of(id) : OptionalInt.empty();
+        return DatabaseIds.isCreated(id) ? OptionalInt.of(id) : OptionalInt.empty();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
@@ -411,7 +412,7 @@ public final class Credentials {
         }
 
         boolean isOfCreatedDatabase() {
-            return database > Database.CONFIGURED_ID_MAX;
+            return DatabaseIds.isCreated(database);
         }
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.acl;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.entry.GroupView;
-import io.meridian.metadata.Database;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ final class PasswordIndex {
         static GroupIndex of(Map<Integer, AclUsers> source) {
             Map<String, List<Integer>> databases = new HashMap<>();
             source.forEach((database, users) -> {
-                if (database <= Database.CONFIGURED_ID_MAX) {
+                if (!DatabaseIds.isCreated(database)) {
                     users.all(Map.of()).values().stream()
                             .flatMap(user -> user.passwords().stream())
                             .distinct()

@@ -2,6 +2,7 @@
 package io.meridian.router.feed;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
@@ -243,7 +244,7 @@ public final class FeedSender {
         private Stream<Integer> withChangedPasswords(Replica own) {
             return catalog.preloaded().size() == catalog.configured().size()
                     ? Stream.empty()
-                    : own.changedUsers().keySet().stream().filter(id -> id <= Database.CONFIGURED_ID_MAX);
+                    : own.changedUsers().keySet().stream().filter(id -> !DatabaseIds.isCreated(id));
         }
 
         /** Schedules a view whenever the users of one of these databases change. */

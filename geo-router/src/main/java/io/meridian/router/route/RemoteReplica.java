@@ -4,6 +4,7 @@ package io.meridian.router.route;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
@@ -14,8 +15,6 @@ import io.meridian.engine.notify.Effects.Change;
 import io.meridian.engine.notify.Effects.Effect;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.placement.KeyOwnership;
-import io.meridian.metadata.Database;
-import io.meridian.proto.DatabaseIds;
 import io.meridian.proto.DatabaseView;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
@@ -144,7 +143,8 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
         FeedRequest request = feedFilter
                 .request()
                 .mergeFrom(requestTemplate.get())
-                .setActive(DatabaseIds.newBuilder().addAllIds(watched(name -> name.number() == AclUsers.NUMBER)))
+                .setActive(io.meridian.proto.DatabaseIds.newBuilder()
+                        .addAllIds(watched(name -> name.number() == AclUsers.NUMBER)))
                 .setAskedNanos(nanoClock.getAsLong())
                 .setAwaitedIndex(awaited == Long.MAX_VALUE ? 0 : awaited)
                 .build();
@@ -245,7 +245,7 @@ public final class RemoteReplica implements GroupView, UpstreamLink.Reader {
 
     private void updateChangedUsers(List<Integer> changed, Map<Integer, DatabaseView> all) {
         List<Integer> configured = changed.stream()
-                .filter(database -> database <= Database.CONFIGURED_ID_MAX)
+                .filter(database -> !DatabaseIds.isCreated(database))
                 .toList();
         if (!configured.isEmpty()) {
             Map<Integer, AclUsers> next = new HashMap<>(changedUsers);

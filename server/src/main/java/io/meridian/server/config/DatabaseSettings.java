@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Consistency;
-import io.meridian.metadata.Database;
 import io.meridian.metadata.Limit;
 import io.meridian.metadata.Seeding;
 import io.meridian.metadata.TimeLimits;
@@ -19,7 +19,7 @@ import java.util.List;
 final class DatabaseSettings {
     static final Setting<Integer> ID = Setting.optional(
             "databases.<database>.id",
-            SettingType.count(0, Database.CONFIGURED_ID_MAX),
+            SettingType.count(0, DatabaseIds.CONFIGURED_MAX),
             "The number that identifies the database in logs and snapshots. Must be the same on all "
                     + "nodes and never change. Defaults to its position under `databases`, from 0; in that "
                     + "case add new databases only at the end.");

@@ -2,6 +2,7 @@
 package io.meridian.server.config;
 
 import io.meridian.control.common.JoinSettings;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.ConfiguredDatabases;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -355,7 +356,7 @@ final class NodeConfigBuilder {
                         "must be below " + groupsOf(home) + ", the initial number of groups of region '" + home + "'");
             }
             String other = databaseOfId.putIfAbsent(idOf(database), database);
-            if (idOf(database) > Database.CONFIGURED_ID_MAX) {
+            if (DatabaseIds.isCreated(idOf(database))) {
                 report("databases." + database, "is one too many: a file has at most 65,536 databases");
             } else if (other != null) {
                 report(

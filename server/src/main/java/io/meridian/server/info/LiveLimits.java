@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.info;
 
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.server.config.NodeConfig;
@@ -93,7 +94,7 @@ public final class LiveLimits {
 
     /** Whether a database's limits come from its record. */
     boolean isManaged(int database) {
-        return Database.isCreated(database) || managed.containsKey(database);
+        return DatabaseIds.isCreated(database) || managed.containsKey(database);
     }
 
     /** Whether the cluster has any managed database. */

@@ -61,7 +61,7 @@ final class AdoptionIT {
                 assertThat(client.run("LATENCY HISTOGRAM")).doesNotContain("calls");
             }
             assertThat(tenants.on(NODE)
-                            .tokensOf(tenants.on(NODE).list("ops").getFirst())
+                            .tokensOf(tenants.list(NODE, "ops").getFirst())
                             .byUser())
                     .isEmpty();
             Tenant rotated = Tenant.of(tenants.on(NODE).rotateTokens(uuid));

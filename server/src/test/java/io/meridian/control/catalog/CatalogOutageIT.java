@@ -75,7 +75,7 @@ final class CatalogOutageIT {
             try (Client client = tenants.client("eu-1", plain)) {
                 assertThat(client.run("SET k v")).isEqualTo("OK");
             }
-            assertThat(tenants.on("eu-1").find(plain.uuid())).isPresent();
+            assertThat(tenants.find("eu-1", plain.uuid())).isPresent();
             assertFails(Kind.UNAVAILABLE, "ap/0", () -> tenants.on("eu-1").delete(plain.uuid()));
         }
     }
@@ -249,7 +249,7 @@ final class CatalogOutageIT {
                 }
             }
 
-            assertThat(databases.list(Tenants.OWNER)).hasSize(3);
+            assertThat(tenants.list("us-1", Tenants.OWNER)).hasSize(3);
             assertThat(creations.stream().filter(creation -> creation.state() == Future.State.FAILED))
                     .hasSize(racers - 2)
                     .allSatisfy(failed -> assertThat(failed.exceptionNow()).hasMessageContaining("databases-max"));
@@ -270,7 +270,7 @@ final class CatalogOutageIT {
                     Kind.NEEDS_UPGRADE,
                     "eu-1 (its settings hold",
                     () -> tenants.on("ap-1").create(draft, ""));
-            assertThat(tenants.on("ap-1").list(Tenants.OWNER)).isEmpty();
+            assertThat(tenants.list("ap-1", Tenants.OWNER)).isEmpty();
             assertThat(folder.resolve("ap-1").resolve(RecordFile.NAME)).doesNotExist();
 
             cluster.stop("eu-1");

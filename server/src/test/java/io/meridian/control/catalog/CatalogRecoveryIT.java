@@ -107,7 +107,7 @@ final class CatalogRecoveryIT {
                     "not yet safe from the loss of region eu",
                     () -> databases.rotateTokens(leaked));
         }
-        DatabaseRecord record = databases.find(leaked).orElseThrow();
+        DatabaseRecord record = databases.records().find(leaked).orElseThrow();
         Tenant rotated = Tenant.of(new ManagedDatabases.Issued(record, databases.tokensOf(record)));
         databases.delete(before.deleted().uuid());
         return new After(created, rotated);
@@ -171,7 +171,7 @@ final class CatalogRecoveryIT {
             operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
 
             // While the only copies are unreachable, another database takes the label, but must not take the id.
-            assertThat(tenants.on("us-1").find(after.created().uuid())).isEmpty();
+            assertThat(tenants.find("us-1", after.created().uuid())).isEmpty();
             Tenant rival = tenants.create("us-1", "created", "us");
             assertThat(rival.id()).isGreaterThan(after.created().id());
             write(tenants, "us-1", rival);
@@ -181,7 +181,7 @@ final class CatalogRecoveryIT {
                     "eu-1 follows the new epoch",
                     () -> cluster.isServing("eu-1") && tenants.knowsToken("eu-1", rival.token()));
             assertReconciled(tenants, "eu-1", before, after, false);
-            assertThat(tenants.on("eu-1").list(Tenants.OWNER))
+            assertThat(tenants.list("eu-1", Tenants.OWNER))
                     .extracting(DatabaseRecord::getLabel)
                     .containsExactly("renamed", after.created().name(), "created");
             assertThat(awaitReply(tenants, "eu-1", rival, "GET name")).isEqualTo(rival.name());
@@ -256,8 +256,7 @@ final class CatalogRecoveryIT {
             Tenants tenants = new Tenants(cluster);
 
             assertThat(awaitReply(tenants, "sa-1", tenant, "GET name")).isEqualTo(tenant.name());
-            assertThat(tenants.on("sa-1")
-                            .find(tenant.uuid())
+            assertThat(tenants.find("sa-1", tenant.uuid())
                             .orElseThrow()
                             .getPlacement()
                             .getHome())

@@ -111,7 +111,7 @@ final class ManagedDatabasesIT {
                 "already a database named 'once'",
                 () -> tenants.on("eu-1").create(draft, ""));
         assertFails(Kind.CONFLICT, "already", () -> tenants.on("eu-1").create(draft, "request-2"));
-        assertThat(tenants.on("eu-1").list("repeater")).containsExactly(first.record());
+        assertThat(tenants.list("eu-1", "repeater")).containsExactly(first.record());
         assertThat(tenants.create("eu-1", draft.toBuilder().setOwner("someone-else"))
                         .id())
                 .isNotEqualTo(first.record().getId());
@@ -164,7 +164,7 @@ final class ManagedDatabasesIT {
             }
         }
 
-        assertThat(tenants.on("us-1").find(tenant.uuid()).orElseThrow().getBudget())
+        assertThat(tenants.find("us-1", tenant.uuid()).orElseThrow().getBudget())
                 .isEqualTo(6);
         assertFails(
                 Kind.INVALID,
@@ -234,7 +234,7 @@ final class ManagedDatabasesIT {
         }
         assertThat(hooked).startsWith(tenant.uuid() + " 2");
         assertThat(keysOf(tenant)).isZero();
-        assertThat(tenants.on("us-1").find(tenant.uuid())).isEmpty();
+        assertThat(tenants.find("us-1", tenant.uuid())).isEmpty();
         assertThat(tenants.knowsToken("us-1", tenant.token())).isFalse();
         assertFails(Kind.NOT_FOUND, "no such", () -> tenants.on("us-1").delete(tenant.uuid()));
         GroupCalls groups = cluster.node("eu-1").catalog().groups();

@@ -4,7 +4,7 @@ package io.meridian.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meridian.metadata.Database;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -41,7 +41,7 @@ final class SleepRulesTest {
 
     @Test
     void createdDatabaseMaySleepBeforeItsRecordIsLoaded() throws ConfigException {
-        assertThat(rules("never").apply(Database.CONFIGURED_ID_MAX + 100).bytesMax())
+        assertThat(rules("never").apply(DatabaseIds.CONFIGURED_MAX + 100).bytesMax())
                 .isEqualTo(Long.MAX_VALUE);
     }
 }

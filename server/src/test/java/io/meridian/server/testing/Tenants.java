@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.testing;
 
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.metadata.AccessToken;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -52,6 +54,25 @@ public record Tenants(LocalCluster cluster) {
     /** Returns the service of a running node. */
     public ManagedDatabases on(String node) {
         return cluster.node(node).catalog().databases();
+    }
+
+    /** An active database, from the node's latest records if the metadata group answers. */
+    public Optional<DatabaseRecord> find(String node, String uuid) {
+        return records(node).find(uuid).filter(Tenants::isActive);
+    }
+
+    /** An owner's active databases; as current as {@link #find}. */
+    public List<DatabaseRecord> list(String node, String owner) {
+        return records(node).ownedBy(owner).filter(Tenants::isActive).toList();
+    }
+
+    private DatabaseRecords records(String node) {
+        var _ = cluster.node(node).catalog().records().trySync();
+        return on(node).records();
+    }
+
+    private static boolean isActive(DatabaseRecord record) {
+        return record.getState() == DatabaseRecord.State.ACTIVE;
     }
 
     /** Creates a database in the first region, with all other regions as read regions. */
