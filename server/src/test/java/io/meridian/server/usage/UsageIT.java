@@ -64,9 +64,7 @@ final class UsageIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws StartException {
-        cluster = LocalCluster.start(
-                ClusterPlan.oneRegion(3).with(PRICES + "\n" + ManagementClient.SETTINGS + "\n  domain: db.test"),
-                folder);
+        cluster = LocalCluster.start(ClusterPlan.oneRegion(3).with(PRICES + "\n" + ManagementClient.SETTINGS), folder);
         tenants = new Tenants(cluster);
         scraper = new Scraper(cluster);
     }
@@ -267,13 +265,18 @@ final class UsageIT {
     }
 
     @Test
-    void scrapesObeyTheEndpointButNeedNoSignature() throws IOException {
-        Tenant tenant = tenants.create(
-                "us-1", Tenants.draft("shop", "us").setOwner("signer").setRequiresSignature(true));
-        String bearer = "Bearer " + tenant.token();
+    void scrapesObeyTheEndpointButNeedNoSignature(@TempDir Path folder) throws IOException, StartException {
+        try (LocalCluster own =
+                LocalCluster.start(ClusterPlan.oneRegion(1).with("management: {domain: db.test}"), folder)) {
+            Tenant tenant =
+                    new Tenants(own).create("us-1", Tenants.draft("shop", "us").setRequiresSignature(true));
+            String bearer = "Bearer " + tenant.token();
 
-        assertThat(scraper.statusAt("us-1", tenant.name() + ".db.test", bearer)).isEqualTo(200);
-        assertThat(scraper.statusAt("us-1", "other.db.test", bearer)).isEqualTo(401);
+            assertThat(new Scraper(own).statusAt("us-1", tenant.name() + ".db.test", bearer))
+                    .isEqualTo(200);
+            assertThat(new Scraper(own).statusAt("us-1", "other.db.test", bearer))
+                    .isEqualTo(401);
+        }
     }
 
     @Test
