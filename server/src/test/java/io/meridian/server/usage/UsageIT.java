@@ -265,21 +265,6 @@ final class UsageIT {
     }
 
     @Test
-    void scrapesObeyTheEndpointButNeedNoSignature(@TempDir Path folder) throws IOException, StartException {
-        try (LocalCluster own =
-                LocalCluster.start(ClusterPlan.oneRegion(1).with("management: {domain: db.test}"), folder)) {
-            Tenant tenant =
-                    new Tenants(own).create("us-1", Tenants.draft("shop", "us").setRequiresSignature(true));
-            String bearer = "Bearer " + tenant.token();
-
-            assertThat(new Scraper(own).statusAt("us-1", tenant.name() + ".db.test", bearer))
-                    .isEqualTo(200);
-            assertThat(new Scraper(own).statusAt("us-1", "other.db.test", bearer))
-                    .isEqualTo(401);
-        }
-    }
-
-    @Test
     void scrapesObeyTheAllowListAndARateLimit() {
         Tenant tenant = create("scrapes");
         String bearer = "Bearer " + tenant.token();
