@@ -90,7 +90,7 @@ final class ManagementFaultsIT {
             for (JsonNode shown : List.of(pending, alice.get(path).ok())) {
                 assertThat(shown.get("home_region").asText()).isEqualTo("eu");
                 assertThat(shown.get("dedicated").asBoolean()).isTrue();
-                assertThat(shown.get("read_regions")).isEmpty();
+                assertThat(shown.get("read_regions")).map(JsonNode::asText).containsExactly("us");
             }
             assertThat(rest(database, "rest_token", "['GET','city']").body()).contains("Lisbon");
             alice.post("/v2/redis/database", "{'name':'second','primary_region':'eu','dedicated':true}")

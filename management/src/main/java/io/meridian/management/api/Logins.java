@@ -100,7 +100,10 @@ public final class Logins {
     private HttpException failed(Request request, Optional<Credential> credential) {
         failures.add(request.peer().remote());
         audit.record(denial(request, credential));
-        return unauthorized("the name or the API key is wrong");
+        return unauthorized(
+                credential.filter(Credential::isDatabaseToken).isPresent()
+                        ? "this is a database's token, which works on the RESP and REST ports; this port needs an API key"
+                        : "the name or the API key is wrong");
     }
 
     private AuditEvent denial(Request request, Optional<Credential> credential) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.engine.Bytes;
 import io.meridian.http.Authorization;
 import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.DatabaseToken;
 import java.util.Optional;
 
 /**
@@ -10,13 +12,17 @@ import java.util.Optional;
  *
  * @param name empty for a bearer token
  * @param isGenerated whether the secret has the form of an API key that was created at run time
+ * @param isDatabaseToken whether it has the form of a managed database's token
  */
-public record Credential(Optional<String> name, AccessToken secret, boolean isGenerated) {
+public record Credential(Optional<String> name, AccessToken secret, boolean isGenerated, boolean isDatabaseToken) {
     /** Parses a header that is given as one character per byte; empty if it is malformed. */
     public static Optional<Credential> parse(String header) {
         return Authorization.parse(header)
                 .map(given -> new Credential(
-                        given.user(), AccessToken.of(given.secretBytes()), ApiKeys.isKey(given.secret())));
+                        given.user(),
+                        AccessToken.of(given.secretBytes()),
+                        ApiKeys.isKey(given.secret()),
+                        DatabaseToken.idOf(Bytes.of(given.secret())).isPresent()));
     }
 
     /** Hides the name too, because users sometimes swap it with the secret. */

@@ -46,7 +46,7 @@ public sealed interface Shape {
     /** An object with arbitrary field names. */
     record MapOf(Shape value) implements Shape {}
 
-    /** An object with known fields. Others are ignored. */
+    /** An object with known fields. Others are ignored, unless its type is {@link Closed}. */
     record Struct(Class<?> type, List<Field> fields) implements Shape {}
 
     /** One field of an object; its description may be empty. */
@@ -107,6 +107,14 @@ public sealed interface Shape {
             }
             case Struct struct -> {
                 require(value.isObject(), path, "an object");
+                if (struct.type().isAnnotationPresent(Closed.class)) {
+                    List<String> names =
+                            struct.fields().stream().map(Field::name).toList();
+                    if (!value.propertyStream().allMatch(given -> names.contains(given.getKey()))) {
+                        throw new IllegalArgumentException(
+                                "'" + path + "' has an unknown field; its fields are " + String.join(", ", names));
+                    }
+                }
                 for (Field field : struct.fields()) {
                     String below = path.isEmpty() ? field.name() : path + "." + field.name();
                     if (value.hasNonNull(field.name())) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.plan;
 
+import io.meridian.management.json.Closed;
 import io.meridian.management.json.Doc;
 import io.meridian.metadata.Limit;
 import io.meridian.proto.LimitsRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The limits of a database or a plan in the API. An absent one is the node's; in a request it stays as it is. */
+@Closed
 public record DatabaseLimits(
         @Doc("For keys and values.") @Nullable Long memoryBytes,
         @Doc("Per node.") @Nullable Long commandsPerSecond,

@@ -14,6 +14,7 @@ import io.meridian.metadata.Names;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.PlacementRecord;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +71,7 @@ final class DatabaseEdit {
         return this;
     }
 
+    /** If the new home was a read region, the former home takes its place, so that no region loses its replicas. */
     DatabaseEdit home(@Nullable String word) {
         if (word != null) {
             String home = options.regions().require(word);
@@ -78,7 +80,10 @@ final class DatabaseEdit {
                     .filter(read -> !read.word().equals(word))
                     .filter(read ->
                             home.equals(former) || !List.of(home, former).contains(read.region()))
-                    .toList();
+                    .collect(Collectors.toCollection(ArrayList::new));
+            if (placement.getReadRegionsList().contains(home)) {
+                kept.add(new Echoed.Spelling(Echoed.home(record, former), former));
+            }
             placement.setHome(home);
             Echoed.spellHome(record, new Echoed.Spelling(word, home));
             setReadRegions(kept);

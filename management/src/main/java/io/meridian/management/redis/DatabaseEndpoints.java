@@ -5,6 +5,7 @@ import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.plan.DatabaseLimits;
@@ -73,7 +74,14 @@ public final class DatabaseEndpoints {
             Boolean dedicated,
 
             @Nullable List<String> allowedIps,
+
+            @Doc("Another spelling of 'allowed_ips'.") @Nullable
+            List<String> allowedIpRanges,
+
             @Nullable Boolean requiresSignature,
+
+            @Doc("The team that gets it. Needs a key of that team, or an operator.") @Nullable
+            String teamId,
 
             @Doc("For operators: an account, or 'team:' and a team's id.") @Nullable
             String owner) {}
@@ -81,6 +89,10 @@ public final class DatabaseEndpoints {
     /** An absent field stays as it is. */
     record UpdateDatabase(
             @Nullable String databaseName,
+
+            @Doc("Another spelling of 'database_name'.") @Nullable
+            String name,
+
             @Nullable String primaryRegion,
             @Nullable List<String> readRegions,
 
@@ -94,10 +106,34 @@ public final class DatabaseEndpoints {
             @Nullable DefaultConsistency consistency,
             @Nullable Boolean dedicated,
             @Nullable List<String> allowedIps,
+
+            @Doc("Another spelling of 'allowed_ips'.") @Nullable
+            List<String> allowedIpRanges,
+
             @Nullable Boolean requiresSignature,
 
             @Doc("For operators: an account, or 'team:' and a team's id.") @Nullable
-            String owner) {}
+            String owner) {
+        boolean isEmpty() {
+            return Stream.of(
+                            databaseName,
+                            name,
+                            primaryRegion,
+                            readRegions,
+                            plan,
+                            eviction,
+                            budget,
+                            limits,
+                            evictionPolicy,
+                            consistency,
+                            dedicated,
+                            allowedIps,
+                            allowedIpRanges,
+                            requiresSignature,
+                            owner)
+                    .allMatch(Objects::isNull);
+        }
+    }
 
     public DatabaseEndpoints(DatabaseLookup lookup, DatabaseChanges changes, DatabaseViews views, Plans plans) {
         this.lookup = lookup;
@@ -192,8 +228,7 @@ public final class DatabaseEndpoints {
             throw ApiErrors.invalid("'region' must be 'global' if 'primary_region' names a region");
         }
         String home = primary.or(() -> single).orElseThrow(() -> ApiErrors.invalid("'primary_region' is missing"));
-        String owner = changes.resolveOwner(
-                call, given(body.owner()).orElse(call.principal().owner()));
+        String owner = changes.resolveOwner(call, namedOwner(call, body));
         String linearizable = Consistency.LINEARIZABLE.text();
         boolean isConsistent = Objects.requireNonNullElse(body.consistent(), false);
         ManagedDatabases.Issued issued = changes.create(
@@ -210,7 +245,7 @@ public final class DatabaseEndpoints {
                         .evictionPolicy(body.evictionPolicy())
                         .consistency(isConsistent ? new DefaultConsistency(linearizable, linearizable) : null)
                         .consistency(body.consistency())
-                        .allowedIps(body.allowedIps())
+                        .allowedIps(allowList(body.allowedIps(), body.allowedIpRanges()))
                         .requiresSignature(body.requiresSignature())
                         .budget(body.budget())
                         .echo(Echoed.SINGLE_REGION, primary.isEmpty() ? true : null)
@@ -221,17 +256,56 @@ public final class DatabaseEndpoints {
         return views.of(call, issued);
     }
 
+    private static String namedOwner(ApiCall call, CreateDatabase body) {
+        Optional<String> team = given(body.teamId()).map(Owners::ofTeam);
+        String named =
+                given(body.owner()).or(() -> team).orElse(call.principal().owner());
+        if (team.isPresent() && !team.get().equals(named)) {
+            throw ApiErrors.invalid("'owner' and 'team_id' name different owners");
+        }
+        if (team.isPresent()
+                && !call.principal().isOperator()
+                && !named.equals(call.principal().owner())) {
+            throw ApiErrors.forbidden("to create a database for a team, use a key of that team");
+        }
+        return named;
+    }
+
+    private static @Nullable List<String> allowList(@Nullable List<String> ips, @Nullable List<String> ranges) {
+        if (ips != null && ranges != null && !ips.equals(ranges)) {
+            throw ApiErrors.invalid("'allowed_ips' and 'allowed_ip_ranges' differ: give only one of them");
+        }
+        return ips == null ? ranges : ips;
+    }
+
+    /** A client that sends back what it has read gives both fields, with the database's fixed name in 'name'. */
+    private @Nullable String newLabel(ApiCall call, UpdateDatabase body) {
+        String name = body.name();
+        String label = body.databaseName();
+        if (name != null
+                && label != null
+                && !name.equals(label)
+                && !name.equals(lookup.requireManaged(call, call.path("id")).getName())) {
+            throw ApiErrors.invalid("'database_name' and 'name' differ: give only one of them");
+        }
+        return label == null ? name : label;
+    }
+
     /** Clients written in Go send an empty string for a field that is not set. */
     private static Optional<String> given(@Nullable String text) {
         return Optional.ofNullable(text).filter(set -> !set.isEmpty());
     }
 
     private RedisDatabase update(ApiCall call, UpdateDatabase body) {
+        if (body.isEmpty()) {
+            throw ApiErrors.invalid("the body has no setting that can be changed; /v2/openapi.json lists them");
+        }
+        String label = newLabel(call, body);
         String owner = body.owner() == null ? null : changes.resolveOwner(call, body.owner());
         DatabaseRecord updated = changes.update(
                 call,
                 call.path("id"),
-                edit -> edit.label(body.databaseName())
+                edit -> edit.label(label)
                         .owner(owner)
                         .home(body.primaryRegion())
                         .readRegions(body.readRegions())
@@ -241,7 +315,7 @@ public final class DatabaseEndpoints {
                         .eviction(body.eviction())
                         .evictionPolicy(body.evictionPolicy())
                         .consistency(body.consistency())
-                        .allowedIps(body.allowedIps())
+                        .allowedIps(allowList(body.allowedIps(), body.allowedIpRanges()))
                         .requiresSignature(body.requiresSignature())
                         .budget(body.budget()));
         return views.of(call, updated, true);

@@ -3,14 +3,18 @@ package io.meridian.management.redis;
 
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
 import io.meridian.management.identity.Principal;
 import io.meridian.proto.DatabaseRecord;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the databases that a caller may see. Another owner's database looks like one that does not exist. */
 public final class DatabaseLookup {
+    private static final Pattern UUID_TEXT = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
     private final ManagedDatabases databases;
 
     public DatabaseLookup(ManagedDatabases databases) {
@@ -31,7 +35,9 @@ public final class DatabaseLookup {
                 .or(() -> configured(call)
                         .filter(record -> record.getUuid().equals(id))
                         .findFirst())
-                .orElseThrow(() -> call.missing("database"));
+                .orElseThrow(() -> UUID_TEXT.matcher(id).matches()
+                        ? call.missing("database")
+                        : ApiErrors.notFound("there is no such database: use its 'database_id', not its name"));
     }
 
     /** The same for a database that is to be changed, which a configured one cannot be. */

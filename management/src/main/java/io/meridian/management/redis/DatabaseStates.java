@@ -18,4 +18,7 @@ public interface DatabaseStates {
 
     /** Whether a backup is being restored into it. */
     boolean isRestoring(DatabaseRecord record);
+
+    /** Whether costs are computed, and budgets therefore apply. */
+    boolean hasPrices();
 }

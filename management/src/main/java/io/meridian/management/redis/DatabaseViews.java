@@ -21,6 +21,7 @@ import io.meridian.router.acl.SigningKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,25 @@ public final class DatabaseViews {
                             key.map(SigningKey::secret).orElse(null));
                 })
                 .orElse(Secrets.HIDDEN);
+    }
+
+    /** The tokens that have no field of their own; null if the caller may see none. */
+    private static @Nullable Map<String, String> furtherTokens(
+            DatabaseRecord record, DatabaseTokens tokens, Principal caller) {
+        if (tokens.byUser().isEmpty()) {
+            return null;
+        }
+        Map<String, String> further = new TreeMap<>();
+        for (User user : Database.of(record).users()) {
+            String token = tokens.byUser().get(user.name());
+            boolean hasField = user.name().equals(User.DEFAULT)
+                    || (user.name().equals(DatabaseTokens.READ_ONLY_USER) && user.isReadOnly());
+            boolean isVisible = user.isReadOnly() ? caller.seesReadOnlyTokens() : caller.seesStandardTokens();
+            if (token != null && !hasField && isVisible) {
+                further.put(user.name(), token);
+            }
+        }
+        return further.isEmpty() ? null : further;
     }
 
     private RedisDatabase of(ApiCall call, DatabaseRecord record, DatabaseTokens tokens, boolean showsSecrets) {
@@ -167,6 +187,8 @@ public final class DatabaseViews {
                 standard.signingKeyId(),
                 standard.signingKey(),
                 readOnly.signingKeyId(),
-                readOnly.signingKey());
+                readOnly.signingKey(),
+                furtherTokens(record, tokens, caller),
+                states.hasPrices());
     }
 }

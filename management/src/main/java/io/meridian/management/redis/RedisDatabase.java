@@ -4,6 +4,7 @@ package io.meridian.management.redis;
 import io.meridian.management.json.Doc;
 import io.meridian.management.plan.DatabaseLimits;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A database in the API: Upstash's fields, then Meridian's own from {@code name} on. */
@@ -104,7 +105,13 @@ public record RedisDatabase(
         @Nullable String signingKeyId,
         @Nullable String signingKey,
         @Nullable String readOnlySigningKeyId,
-        @Nullable String readOnlySigningKey) {
+        @Nullable String readOnlySigningKey,
+
+        @Doc("The tokens of an adopted database's further users, by name.") @Nullable
+        Map<String, String> userTokens,
+
+        @Doc("Whether the cluster has prices. Without them a budget has no effect.")
+        boolean hasPrices) {
     @Override
     public String toString() {
         return "RedisDatabase[" + databaseId + "]";

@@ -54,4 +54,9 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                         .newestRouted(database, serving.topology())
                         .main()));
     }
+
+    @Override
+    public boolean hasPrices() {
+        return config.billing().prices().isPresent();
+    }
 }
