@@ -35,7 +35,9 @@ final class HealthIT {
             assertThat(ports.find()).isTrue();
             for (String address : new String[] {ports.group(1), ports.group(2)}) {
                 HttpResponse<String> ready = get(http, address, "/readyz?sync&timeout=20s");
-                assertThat(ready.body()).startsWith("[+]sync ok\n").contains("[+]group us/0 ok\n");
+                assertThat(ready.body())
+                        .startsWith("[+]sync ok\n")
+                        .contains("[+]group us/0 ok\n", "[+]databases ok\n", "[+]restored groups ok\n");
                 assertThat(ready.statusCode()).isEqualTo(200);
                 assertThat(get(http, address, "/livez").body()).contains("[+]group us/0 ok\n");
                 assertThat(get(http, address, "/readyz?sync&timeout=soon").body())

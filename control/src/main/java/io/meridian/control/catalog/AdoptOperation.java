@@ -8,9 +8,17 @@ import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
 import io.meridian.proto.DatabaseRecord;
+import java.util.function.UnaryOperator;
 
-/** The admin operation that adopts a configured database; see docs/databases.md. */
-public record AdoptOperation(ManagedDatabases databases) implements Operation {
+/**
+ * The admin operation that adopts a configured database; see docs/databases.md.
+ *
+ * @param owners yields the exact name of an owner; throws {@link ControlException} if there is no such owner
+ */
+public record AdoptOperation(ManagedDatabases databases, UnaryOperator<String> owners) implements Operation {
+    /** The parameter that accepts an owner which this node does not know. */
+    public static final String UNKNOWN_OWNER = "allow-unknown-owner";
+
     public void addTo(OperationRegistry operations) {
         operations.add("adopt-database", Operation.Role.ADMIN, this);
     }
@@ -18,8 +26,8 @@ public record AdoptOperation(ManagedDatabases databases) implements Operation {
     @Override
     public Outcome execute(Request request) {
         try {
-            DatabaseRecord record =
-                    databases.adopt(request.required("name"), request.required("owner"), request.isDryRun());
+            String name = request.required("name");
+            DatabaseRecord record = databases.adopt(name, ownerOf(request), request.isDryRun());
             String message = request.isDryRun()
                     ? "database " + record.getName() + " would be adopted with this node's settings and tokens"
                     : "database " + record.getName()
@@ -31,6 +39,21 @@ public record AdoptOperation(ManagedDatabases databases) implements Operation {
             return failed.kind() == Kind.UNKNOWN
                     ? new Outcome(Outcome.State.INCOMPLETE, failed.getMessage() + ". It is safe to repeat the command")
                     : Outcome.refused(failed.getMessage());
+        }
+    }
+
+    private String ownerOf(Request request) {
+        String named = request.required("owner");
+        try {
+            return owners.apply(named);
+        } catch (ControlException failed) {
+            if (failed.kind() != Kind.NOT_FOUND) {
+                throw failed;
+            }
+            if (request.has(UNKNOWN_OWNER)) {
+                return named;
+            }
+            throw Kind.NOT_FOUND.error(failed.getMessage() + ". To use that name regardless, add --" + UNKNOWN_OWNER);
         }
     }
 }

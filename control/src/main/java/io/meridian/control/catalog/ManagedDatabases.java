@@ -378,7 +378,8 @@ public final class ManagedDatabases {
             DatabaseRecords.write(batch, record);
         } else if (!earlier.get().getOwner().equals(record.getOwner())) {
             throw Kind.CONFLICT.error("database " + record.getName() + " is already managed, and belongs to "
-                    + earlier.get().getOwner());
+                    + earlier.get().getOwner()
+                    + "; an operator can change that with 'meridian database update --owner'");
         }
         return earlier.orElse(record);
     }

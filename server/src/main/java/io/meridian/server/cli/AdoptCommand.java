@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.cli;
 
+import io.meridian.control.catalog.AdoptOperation;
 import io.meridian.server.cli.AdminClient.Parameter;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,8 +27,13 @@ final class AdoptCommand extends OperationCommand.Mutating {
             names = "--owner",
             required = true,
             paramLabel = "OWNER",
-            description = "The account or team that will own it.")
+            description = "An account's name or e-mail address, or team:ID.")
     private String owner = "";
+
+    @Option(
+            names = "--" + AdoptOperation.UNKNOWN_OWNER,
+            description = "Accepts an owner that the node does not know, such as an account of other nodes.")
+    private boolean allowsUnknownOwner;
 
     @Override
     String path() {
@@ -35,6 +42,11 @@ final class AdoptCommand extends OperationCommand.Mutating {
 
     @Override
     List<Parameter> parameters() {
-        return List.of(new Parameter("name", name), new Parameter("owner", owner));
+        List<Parameter> parameters =
+                new ArrayList<>(List.of(new Parameter("name", name), new Parameter("owner", owner)));
+        if (allowsUnknownOwner) {
+            parameters.add(new Parameter(AdoptOperation.UNKNOWN_OWNER, ""));
+        }
+        return parameters;
     }
 }

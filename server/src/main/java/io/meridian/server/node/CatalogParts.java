@@ -10,16 +10,19 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.records.RecordStore;
+import io.meridian.management.identity.Account;
+import io.meridian.management.identity.Owners;
 import io.meridian.router.Router;
 import io.meridian.router.acl.SigningKeys;
-import io.meridian.server.admin.Health;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 
 /** Wires the components that manage databases at run time, and keeps the router's catalog in step with them. */
 public final class CatalogParts implements AutoCloseable {
+    private final List<Account> accounts;
     private final GroupCalls groups;
     private final RecordStore records;
     private final ManagedDatabases databases;
@@ -30,6 +33,7 @@ public final class CatalogParts implements AutoCloseable {
 
     /** Fills the catalog from the data directory, so that the node knows its databases before clients connect. */
     CatalogParts(NodeConfig config, Store store, Router router) {
+        this.accounts = config.management().api().accounts();
         this.groups = new GroupCalls(router);
         this.records = new RecordStore(groups, config.data());
         ManagedDatabases.Settings settings = new ManagedDatabases.Settings(
@@ -55,13 +59,14 @@ public final class CatalogParts implements AutoCloseable {
     }
 
     /** Lets this node finish interrupted changes. All drop hooks and the group allocator must be in place. */
-    void start(OperationRegistry operations, Doctor doctor, Health health) {
-        new AdoptOperation(databases).addTo(operations);
+    void start(OperationRegistry operations, Doctor doctor) {
+        new AdoptOperation(databases, named -> Owners.require(named, accounts, records)).addTo(operations);
         doctor.check("databases", reconciler::findings);
-        health.addReadinessCheck(
-                "databases",
-                () -> records.isLoading() ? Optional.of("is loading the managed databases") : Optional.empty());
         isStarted = true;
+    }
+
+    Optional<String> notReadyReason() {
+        return records.isLoading() ? Optional.of("is loading the managed databases") : Optional.empty();
     }
 
     /** Call about once a second, and after each topology change. */

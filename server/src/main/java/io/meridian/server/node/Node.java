@@ -381,8 +381,8 @@ public final class Node implements AutoCloseable {
         DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store(), shared.wall());
         started("backups of databases", databaseBackups);
         doctor.check("backups of databases", databaseBackups::findings);
-        serving.catalog().start(operations, doctor, health);
-        health.addReadinessCheck("restored groups", serving.metadata().waitingGroups()::notReadyReason);
+        serving.catalog().start(operations, doctor);
+        serving.addCatalogChecks(health);
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
             startConsole(config.management().listen().get(), serving, databaseBackups);
@@ -392,6 +392,7 @@ public final class Node implements AutoCloseable {
         operations.complete();
         serving.metadata().start(new TopologyListener(serving, shared));
         notServing = "";
+        serving.markStarted();
         endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress()
                 + consoleAddress.map(address -> ", console " + address).orElse("");
     }

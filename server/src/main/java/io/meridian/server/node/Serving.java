@@ -70,6 +70,8 @@ import org.slf4j.LoggerFactory;
 
 /** The serving components of a node: the store, the router, the frontends and the peer transport. */
 public final class Serving implements AutoCloseable {
+    private static final String STARTING = "node";
+
     private static final Logger LOG = LoggerFactory.getLogger(Serving.class);
     /** How often unused wake-ups of blocked clients are passed on. */
     private static final long WAKE_UP_MILLIS = 500;
@@ -98,6 +100,7 @@ public final class Serving implements AutoCloseable {
     private final NodeReplicas replicas;
     private final MetadataLoader metadata;
     private final ScheduledExecutorService timer;
+    // What the REST port reports.
     private final Health health = new Health();
     private final Router router;
     private final CatalogParts catalog;
@@ -230,6 +233,7 @@ public final class Serving implements AutoCloseable {
                     CERTIFICATES_MILLIS,
                     "reloading certificates",
                     () -> own.reload(System.currentTimeMillis())));
+            health.addReadinessCheck(STARTING, () -> Optional.of("is starting"));
             registerHealthChecks(health);
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
@@ -469,6 +473,17 @@ public final class Serving implements AutoCloseable {
                 health.remove(("group " + group)::equals);
             }
         });
+    }
+
+    /** Lets the REST port report readiness. Call it once all of the node's ports listen. */
+    void markStarted() {
+        addCatalogChecks(health);
+        health.remove(STARTING::equals);
+    }
+
+    void addCatalogChecks(Health health) {
+        health.addReadinessCheck("databases", catalog::notReadyReason);
+        health.addReadinessCheck("restored groups", metadata.waitingGroups()::notReadyReason);
     }
 
     public Store store() {
