@@ -153,6 +153,15 @@ final class DemoIT {
             environment = paste(create.replace("bin/meridian", LAUNCHER) + " 2>/dev/null");
             assertThat(paste(environment + "redis-cli --no-auth-warning -u $REDIS_URL SET city Porto"))
                     .isEqualTo("OK\n");
+            assertThat(run(
+                            "admin",
+                            "databases",
+                            "--config",
+                            kept.resolve("eu-1.yaml").toString()))
+                    .isZero();
+            assertThat(run("database", "statement", "--url", "http://127.0.0.1:" + (resp + 2)))
+                    .isZero();
+            assertThat(output.toString()).contains("shop-", "COST USD");
             assertThat(run(concat("demo", options))).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(output.toString()).contains("is in use by another demo");
 

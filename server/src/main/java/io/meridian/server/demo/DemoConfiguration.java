@@ -21,6 +21,15 @@ record DemoConfiguration(String node, String region, int portOffset) {
     /** The backup target that all nodes share, in the demo's folder. */
     private static final String BACKUPS = "backups";
 
+    /** So that statements have costs, and budgets an effect. */
+    private static final String SAMPLE_PRICES = """
+            billing:
+              currency: USD
+              per-100k-requests: 0.2
+              per-gib-bandwidth: 0.03
+              per-gib-month: 0.25
+            """;
+
     static DemoConfiguration of(DemoSettings settings, int region, int index) {
         String name = settings.regions().get(region);
         return new DemoConfiguration(DemoSettings.node(name, index), name, DemoSettings.portOffset(region, index));
@@ -73,9 +82,11 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("  resp: 127.0.0.1:").append(respPort(settings)).append('\n');
         yaml.append("  rest: 127.0.0.1:").append(restPort(settings)).append('\n');
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(node)).append('\n');
-        yaml.append("  admin: 127.0.0.1:0\n");
+        // Not ephemeral, so that the admin commands find it in this file.
+        yaml.append("  admin: 127.0.0.1:").append(FreePorts.next()).append('\n');
         yaml.append(portOffset == 0 ? "  console: 127.0.0.1:" + settings.consolePort() + "\n" : "");
         yaml.append(DemoManagement.yaml(settings));
+        yaml.append(SAMPLE_PRICES);
         yaml.append("backup:\n  folder: ")
                 .append(quoted(folder.resolve(BACKUPS).toAbsolutePath()))
                 .append('\n');

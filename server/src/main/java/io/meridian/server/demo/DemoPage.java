@@ -143,6 +143,8 @@ public final class DemoPage {
         out.printf("  curl http://%s/metrics%n", home.admin());
         out.println();
         cluster.apiUrl().ifPresent(this::howToCreate);
+        out.println("To check the cluster, or run any other admin command:");
+        out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
         out.println("Ctrl-C stops it.");
     }
 
