@@ -7,6 +7,7 @@ import static io.meridian.server.testing.ManagementClient.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.server.CommandLines;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.testing.Await;
@@ -155,6 +156,11 @@ final class DatabaseApiIT {
                 Map.entry(start + "'read_regions':['us']}", "the primary region cannot be a read region"),
                 Map.entry(start + "'allowed_ips':['not an address']}", "not an address"),
                 Map.entry(start + "'limits':{'connections':4294967297}}", "'limits.connections' must be from 1"),
+                Map.entry(
+                        start + "'limits':{'maxmemory':1048576}}",
+                        "'limits' has an unknown field; its fields are memory_bytes"),
+                Map.entry(start + "'consistency':{'http':'eventual'}}", "its fields are resp, rest"),
+                Map.entry(start + "'owner':'carol','team_id':'1'}", "name different owners"),
                 Map.entry(start + "'consistency':{'rest':'strong'}}", "'consistency.rest' must be one of"));
 
         errors.forEach((body, error) -> {
@@ -188,6 +194,64 @@ final class DatabaseApiIT {
                 .post(CREATE, body)
                 .ok();
         assertThat(idOf(others)).isNotEqualTo(idOf(first));
+    }
+
+    @Test
+    void aPatchTakesTheFieldsThatAreReadBackAndNeverDoesNothing() {
+        String path = pathOf(alice.create("Patched"));
+
+        ObjectNode edited =
+                (ObjectNode) alice.send("PATCH", path, "{'name':'Relabelled'}").ok();
+        edited.putArray("allowed_ip_ranges").add("10.0.0.1");
+        JsonNode closed = alice.send("PATCH", path, edited.toString()).ok();
+
+        assertThat(closed.get("database_name").asText()).isEqualTo("Relabelled");
+        assertThat(rest(closed, "rest_token", "['PING']").status()).isIn(401, 403);
+        alice.send("PATCH", path, "{'allowedIps':[]}").fails(400, "no setting that can be changed");
+        alice.send("PATCH", path, "{'allowed_ips':[],'allowed_ip_ranges':['10.0.0.1']}")
+                .fails(400, "differ");
+        alice.send("PATCH", path, "{'name':'a','database_name':'b'}").fails(400, "differ");
+    }
+
+    @Test
+    void aDatabaseIsCreatedForATeamOnlyWithItsKey() {
+        String team = alice.post("/v2/team", "{'team_name':'builders'}")
+                .ok()
+                .get("team_id")
+                .asText();
+        String key = alice.post("/v2/api-key", "{'name':'ci','team_id':'" + team + "'}")
+                .ok()
+                .get("api_key")
+                .asText();
+        String body = "{'name':'Shared','primary_region':'us','team_id':'" + team + "'}";
+
+        alice.post(CREATE, body).fails(403, "use a key of that team");
+        assertThat(withKey(key).post(CREATE, body).ok().get("customer_id").asText())
+                .isEqualTo("team:" + team);
+    }
+
+    @Test
+    void mixedUpPortsNamesAndSecretsGetHints() {
+        JsonNode database = alice.create("Hinted");
+
+        assertThat(new ManagementClient(alice.url(), Map.of()).get("/").body()).contains("/v2/openapi.json");
+        alice.get(CREATE + "/Hinted").fails(404, "use its 'database_id'");
+        withKey(database.get("rest_token").asText()).get("/v2/redis/databases").fails(401, "a database's token");
+        assertThat(CommandLines.run(List.of(
+                                "database",
+                                "list",
+                                "--api-key=alice-key",
+                                "--url",
+                                database.get("rest_url").asText()))
+                        .output())
+                .contains("is a REST port");
+        assertThat(CommandLines.run(List.of("database", "list", "--url", alice.url()))
+                        .output())
+                .contains("an API key is required");
+    }
+
+    private ManagementClient withKey(String key) {
+        return new ManagementClient(alice.url(), Map.of("Authorization", "Bearer " + key));
     }
 
     @Test
@@ -346,6 +410,10 @@ final class DatabaseApiIT {
                 .matches(result ->
                         result.status() == ExitCode.DATA && result.output().contains("no plan 'gold'"));
         assertThat(meridian("update", "cli", "--limit=memory=1").output()).contains("the limits are maxmemory, ");
+        assertThat(meridian("update", "cli", "--limit=memory_bytes=5242880", "--budget=7")
+                        .output())
+                .contains(
+                        "maxmemory=5MiB", "time-per-minute=10s", "7 per month (no effect: this cluster has no prices)");
         assertThat(meridian("delete", "cli", "--yes").output()).isEqualTo("deleted cli\n");
         assertThat(meridian("show", "cli"))
                 .isEqualTo(new Program.Result(ExitCode.UNAVAILABLE, "meridian: there is no database 'cli'\n"));

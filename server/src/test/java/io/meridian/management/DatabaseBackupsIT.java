@@ -212,7 +212,7 @@ final class DatabaseBackupsIT {
         assertThat(meridian("create", "from-shell", "nightly")).contains("nightly", "completed");
         String backup = database.backups().get(0).get("backup_id").asText();
         var _ = database.run("us-1", "SET k 2");
-        assertThat(meridian("restore", "from-shell", backup, "--yes")).contains("restored backup " + backup);
+        assertThat(meridian("restore", "from-shell", "nightly", "--yes")).contains("restored backup " + backup);
         assertThat(database.run("us-1", "GET k")).containsExactly("1");
         var _ = meridian("delete", "from-shell", backup);
 

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The command line's HTTP client for the management API. */
 final class ApiClient implements AutoCloseable {
+    static final String KEY_REQUIRED = "an API key is required: use --api-key-file or MERIDIAN_API_KEY";
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ATTEMPTS = 3;
@@ -34,10 +36,13 @@ final class ApiClient implements AutoCloseable {
 
     private final URI base;
     private final String authorization;
+    private final boolean isKeyGiven;
     private final HttpClient client;
     private final ObjectMapper mapper = new ObjectMapper();
 
-    ApiClient(URI base, String authorization, Optional<SSLContext> tls) {
+    /** @param isKeyGiven false if the demo's key is tried for lack of another */
+    ApiClient(URI base, String authorization, boolean isKeyGiven, Optional<SSLContext> tls) {
+        this.isKeyGiven = isKeyGiven;
         this.base = base;
         this.authorization = authorization;
         HttpClient.Builder builder =
@@ -91,6 +96,25 @@ final class ApiClient implements AutoCloseable {
                     ids.isEmpty()
                             ? "there is no database " + name
                             : "several databases are named " + name + "; give an id: " + String.join(", ", ids));
+        }
+        return ids.getFirst();
+    }
+
+    /** The id of the backup that has this id, or of the database's one backup that has this name. */
+    String backupIdOf(String databaseId, String backup) throws StartException, InterruptedException {
+        if (UUID_TEXT.matcher(backup).matches()) {
+            return backup;
+        }
+        List<String> ids = get("/v2/redis/list-backup/" + databaseId)
+                .valueStream()
+                .filter(found -> found.path("name").asText().equals(backup))
+                .map(found -> encode(found.path("backup_id").asText()))
+                .toList();
+        if (ids.size() != 1) {
+            throw new StartException(
+                    ExitCode.UNAVAILABLE,
+                    "this database has " + (ids.isEmpty() ? "no backup" : "several backups") + " named '"
+                            + Terminal.printable(backup) + "': give an id from 'database backup list'");
         }
         return ids.getFirst();
     }
@@ -150,6 +174,13 @@ final class ApiClient implements AutoCloseable {
                     default -> ExitCode.UNAVAILABLE;
                 };
         String message = parse(response.body()).path("error").asText("status " + response.statusCode());
+        if (message.startsWith("WRONGPASS")) {
+            return new StartException(
+                    ExitCode.UNAVAILABLE, base + " is a REST port: give a listen.console port with --url");
+        }
+        if (response.statusCode() == 401 && !isKeyGiven) {
+            return new StartException(exitCode, KEY_REQUIRED);
+        }
         return new StartException(exitCode, Terminal.printable(message));
     }
 

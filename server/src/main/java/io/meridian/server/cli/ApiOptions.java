@@ -56,7 +56,12 @@ final class ApiOptions {
         Optional<SSLContext> tls = base.getScheme().equals("https")
                 ? Optional.of(PortOptions.trusting(Optional.ofNullable(authorities)))
                 : Optional.empty();
-        return new ApiClient(base, authorization(environment, base), tls);
+        boolean isKeyGiven = key != null
+                || keyFile != null
+                || variable(environment, "MERIDIAN_API_KEY")
+                        .or(() -> variable(environment, "UPSTASH_API_KEY"))
+                        .isPresent();
+        return new ApiClient(base, authorization(environment, base), isKeyGiven, tls);
     }
 
     private URI base(Map<String, String> environment) throws StartException {
@@ -80,7 +85,7 @@ final class ApiOptions {
         Optional<String> own = givenKey().or(() -> variable(environment, "MERIDIAN_API_KEY"));
         Optional<String> secret = own.or(() -> variable(environment, "UPSTASH_API_KEY"));
         if (secret.isEmpty() && !LOOPBACK.matcher(base.getHost()).matches()) {
-            throw new StartException(ExitCode.CONFIG, "an API key is required: use --api-key-file or MERIDIAN_API_KEY");
+            throw new StartException(ExitCode.CONFIG, ApiClient.KEY_REQUIRED);
         }
         if (secret.filter(text -> !KEY.matcher(text).matches()).isPresent()) {
             throw new StartException(ExitCode.CONFIG, "an API key must be one line of printable ASCII");

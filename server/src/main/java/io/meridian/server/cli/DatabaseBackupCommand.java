@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         })
 final class DatabaseBackupCommand implements Runnable {
     private static final String BASE = "/v2/redis/";
-    private static final String BACKUP_ID = "The backup's id, as 'list' prints it.";
+    private static final String BACKUP_ID = "The backup's id, or its name if it is a backup of this database.";
     private static final String WAITS = "Waits for the result; if interrupted, the work continues in the cluster.";
     private static final long POLL_MILLIS = 500;
 
@@ -151,11 +151,13 @@ final class DatabaseBackupCommand implements Runnable {
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            String path = BASE + "restore-backup/" + api.idOf(database);
+            String id = api.idOf(database);
+            String backupId = api.backupIdOf(id, backup);
+            String path = BASE + "restore-backup/" + id;
             if (!isConfirmed && !Terminal.confirms("Replace all data of " + database + "?")) {
                 throw new StartException(ExitCode.UNAVAILABLE, "nothing was restored");
             }
-            var _ = api.create(path, object().put("backup_id", backup));
+            var _ = api.create(path, object().put("backup_id", backupId));
             JsonNode restore = api.get(path);
             while (isIn(restore, "pending") && !restore.hasNonNull("error")) {
                 Thread.sleep(POLL_MILLIS); // the API has no notifications
@@ -188,8 +190,8 @@ final class DatabaseBackupCommand implements Runnable {
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            return api.send(
-                    "DELETE", BASE + "delete-backup/" + api.idOf(database) + "/" + ApiClient.encode(backup), null);
+            String id = api.idOf(database);
+            return api.send("DELETE", BASE + "delete-backup/" + id + "/" + api.backupIdOf(id, backup), null);
         }
 
         @Override

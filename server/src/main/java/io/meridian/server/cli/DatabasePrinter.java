@@ -2,6 +2,7 @@
 package io.meridian.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.server.config.PlanSettings;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +23,7 @@ final class DatabasePrinter {
                     text(database, "database_name"),
                     text(database, "home_region"),
                     list(database, "read_regions", "-"),
-                    database.path("configured").asBoolean() ? "(configured)" : text(database, "plan"),
+                    plan(database),
                     state(database),
                     text(database, "customer_id")));
         }
@@ -53,27 +54,28 @@ final class DatabasePrinter {
                 "home",
                 text(database, "home_region") + (database.path("dedicated").asBoolean() ? ", dedicated" : ""));
         line(out, "read regions", list(database, "read_regions", "none"));
-        line(out, "plan", database.path("configured").asBoolean() ? "(configured)" : text(database, "plan"));
-        line(
-                out,
-                "limits",
-                database.path("limits")
-                        .propertyStream()
-                        .map(limit -> Terminal.printable(limit.getKey() + "=" + limit.getValue()))
-                        .collect(Collectors.joining(" ")));
+        line(out, "plan", plan(database));
+        String limits = database.path("limits")
+                .propertyStream()
+                .map(limit -> PlanSettings.formatLimit(
+                        limit.getKey(), limit.getValue().asLong()))
+                .collect(Collectors.joining(" "));
+        line(out, "limits", limits.isEmpty() ? "the node's" : Terminal.printable(limits));
+        line(out, "budget", budget(database));
         line(out, "eviction", text(database, "eviction_policy"));
         line(out, "consistency", text(consistency, "resp") + " over RESP, " + text(consistency, "rest") + " over REST");
         line(out, "allowed IPs", list(database, "allowed_ip_ranges", "all"));
     }
 
-    /** Prints only assignments to {@code out}, so that it can be redirected into a file or evaluated. */
+    /** Prints only assignments and comments to {@code out}, so that it can be redirected into a file or evaluated. */
     static void environment(JsonNode database, PrintWriter out, PrintWriter err) {
         boolean isReadOnly = !database.has("rest_token");
         String token = database.path(isReadOnly ? "read_only_rest_token" : "rest_token")
                 .asText();
         if (token.isEmpty()) {
             err.println("No token can be shown: the nodes have no management.token-key, the token is from the "
-                    + "configuration, or this key may see none.");
+                    + "configuration, or this key may see none. For a managed database, 'rotate-tokens' prints new "
+                    + "ones, and revokes the old ones.");
         } else if (isReadOnly) {
             err.println("This key sees only the read-only token.");
         }
@@ -87,6 +89,9 @@ final class DatabasePrinter {
         out.println(Terminal.assignment(
                 "REDIS_URL",
                 database.path("redis_url").asText().replace("://", token.isEmpty() ? "://" : "://" + login)));
+        database.path("user_tokens")
+                .forEachEntry((user, userToken) ->
+                        out.println(Terminal.printable("# token of user " + user + ": " + userToken.asText())));
         String prefix = isReadOnly ? "read_only_" : "";
         if (database.path("requires_signature").asBoolean() && database.has(prefix + "signing_key")) {
             out.println(Terminal.assignment(
@@ -98,6 +103,22 @@ final class DatabasePrinter {
 
     private static void line(PrintWriter out, String name, String value) {
         out.printf("%-13s %s%n", name, value);
+    }
+
+    private static String plan(JsonNode database) {
+        if (database.path("configured").asBoolean()) {
+            return "(configured)";
+        }
+        return text(database, "plan").isEmpty() ? "none" : text(database, "plan");
+    }
+
+    private static String budget(JsonNode database) {
+        long budget = database.path("budget").asLong();
+        if (budget == 0) {
+            return "none";
+        }
+        return budget + " per month"
+                + (database.path("has_prices").asBoolean() ? "" : " (no effect: this cluster has no prices)");
     }
 
     private static String state(JsonNode database) {

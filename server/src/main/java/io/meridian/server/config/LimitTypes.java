@@ -5,6 +5,7 @@ import io.meridian.metadata.Limit;
 import io.meridian.server.config.schema.SettingType;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** How each {@link Limit} is written in the configuration, for a database and for a plan. */
 final class LimitTypes {
@@ -42,6 +43,17 @@ final class LimitTypes {
                 duration.expected() + ", or 0s for no limit",
                 text -> text.equals("0s") ? 0 : duration.parser().apply(text).toMillis(),
                 false);
+    }
+
+    /** Writes a value as {@link #of} reads it; empty if no unit divides it. */
+    static Optional<String> format(Limit limit, long value) {
+        return switch (limit) {
+            case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES ->
+                value % 1_024 == 0 ? Optional.of(text(value, BYTES_OF)) : Optional.empty();
+            case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS -> Optional.of(Long.toString(value));
+            case TIME_PER_MINUTE_MILLIS -> Optional.of(value == 0 ? "0s" : text(value, MILLIS_OF));
+            case SLEEP_AFTER_MILLIS -> Optional.of(value == 0 ? "never" : text(value, MILLIS_OF));
+        };
     }
 
     /** Writes an amount in the largest unit that divides it. */

@@ -11,6 +11,7 @@ import io.meridian.server.config.schema.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,8 +70,29 @@ public final class PlanSettings {
         return new Row(limit, Setting.optional(PLANS + ".<plan>." + name, LimitTypes.of(limit), doc));
     }
 
-    /** Parses a limit like a plan's setting; throws IllegalArgumentException with a message for the user. */
+    /** Writes a field of the API's {@code limits} as a {@code NAME=VALUE} that {@link #parseLimit} accepts. */
+    public static String formatLimit(String field, long value) {
+        return rowOfField(field)
+                .flatMap(row -> LimitTypes.format(row.limit(), value).map(text -> row.name() + "=" + text))
+                .orElse(field + "=" + value);
+    }
+
+    private static Optional<Row> rowOfField(String field) {
+        return LIMITS.stream().filter(row -> row.limit().field().equals(field)).findFirst();
+    }
+
+    /**
+     * Parses a limit like a plan's setting, or like a field of the API. Throws IllegalArgumentException with a message
+     * for the user.
+     */
     public static Map.Entry<Limit, Long> parseLimit(String name, String text) {
+        Limit ofApi = rowOfField(name).map(Row::limit).orElse(null);
+        if (ofApi != null) {
+            if (!text.matches("[0-9]{1,18}") || !ofApi.accepts(Long.parseLong(text))) {
+                throw new IllegalArgumentException("the limit " + name + " must be a whole number " + ofApi.range());
+            }
+            return Map.entry(ofApi, Long.parseLong(text));
+        }
         Row row = LIMITS.stream()
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()

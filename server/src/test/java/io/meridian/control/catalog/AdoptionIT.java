@@ -5,10 +5,12 @@ import static io.meridian.control.catalog.ManagedDatabasesIT.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.control.common.ControlException.Kind;
+import io.meridian.server.CommandLines;
 import io.meridian.server.node.StartException;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.Operator;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
@@ -32,6 +34,42 @@ final class AdoptionIT {
     }
 
     @Test
+    void theOwnerMustExistAndGetsTheNewTokenOfEveryUser() throws Exception {
+        String accounts = """
+                management:
+                  accounts:
+                    alice: {key: alice-key, email: alice@example.com}
+                    bob: {key: bob-key}
+                  token-key: a-key-for-tests-0123456789-0123456789""";
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).with(accounts), folder);
+                Operator operator = new Operator(cluster)) {
+            assertThat(operator.refusal(NODE, "adopt-database?name=default&owner=alicia&dry-run"))
+                    .contains("no such account", "alice, bob", "--allow-unknown-owner");
+            assertThat(operator.refusal(NODE, "adopt-database?name=default&owner=team:none"))
+                    .contains("no such team");
+
+            operator.runUntilDone(NODE, "adopt-database?name=default&owner=alice@example.com");
+
+            ManagementClient alice = ManagementClient.of(cluster, NODE, "alice");
+            String id =
+                    ManagementClient.idOf(alice.get("/v2/redis/databases").ok().get(0));
+            String token = alice.post("/v2/redis/reset-password/" + id, "")
+                    .ok()
+                    .at("/user_tokens/reader")
+                    .asText();
+            try (Client client = Client.open(NODE, cluster.resp(NODE), 3, "reader", token)) {
+                assertThat(client.run("DBSIZE")).contains("0");
+            }
+            assertThat(alice.get("/v2/redis/database/" + id + "?credentials=hide")
+                            .body())
+                    .doesNotContain(token);
+            assertThat(CommandLines.run(List.of("database", "show", id, "--url", alice.url(), "--api-key=alice-key"))
+                            .output())
+                    .contains("# token of user reader: " + token);
+        }
+    }
+
+    @Test
     void theRecordWinsOverTheFile() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).with(Tenants.TOKEN_KEY), folder)) {
             Tenants tenants = new Tenants(cluster);
@@ -43,17 +81,17 @@ final class AdoptionIT {
                         Kind.CONFLICT,
                         "admin adopt-database default",
                         () -> tenants.on(NODE).delete(uuid));
-                operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops&dry-run");
+                operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops&allow-unknown-owner&dry-run");
                 assertThat(operator.runUntilDone(NODE, "databases")).doesNotContain("OWNER");
 
-                operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops");
+                operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops&allow-unknown-owner");
 
-                assertThat(operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops"))
+                assertThat(operator.runUntilDone(NODE, "adopt-database?name=default&owner=ops&allow-unknown-owner"))
                         .contains(uuid, "ops");
                 assertThat(operator.runUntilDone(NODE, "databases")).containsPattern("default .* active +ops +default");
-                assertThat(operator.refusal(NODE, "adopt-database?name=default&owner=thief"))
+                assertThat(operator.refusal(NODE, "adopt-database?name=default&owner=thief&allow-unknown-owner"))
                         .contains("belongs to ops");
-                assertThat(operator.refusal(NODE, "adopt-database?name=nothing&owner=ops"))
+                assertThat(operator.refusal(NODE, "adopt-database?name=nothing&owner=ops&allow-unknown-owner"))
                         .contains("no such database");
                 assertThat(client.run("GET k")).isEqualTo("kept");
                 assertThat(client.run("CONFIG SET maxclients 1")).contains("ERR");

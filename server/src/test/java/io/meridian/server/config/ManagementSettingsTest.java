@@ -95,4 +95,12 @@ final class ManagementSettingsTest {
                         .toString())
                 .contains("'tls' is not enforced on listen.console", "lets nobody in");
     }
+
+    @Test
+    void accountsWithoutAConsoleGetAWarning() throws ConfigException {
+        assertThat(load("management: {accounts: {ada: {key: one}}}", Map.of())
+                        .warnings()
+                        .toString())
+                .contains("'listen.console' is not set");
+    }
 }
