@@ -4,6 +4,7 @@ package io.meridian.engine.command;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
@@ -111,6 +112,13 @@ public record Blocking(
         /** Wakes every client regardless of the others, because each will only read or get an error. */
         public static final long ALL_CLIENTS = Long.MAX_VALUE;
 
+        /** Rethrows any other error: the key could not be read, as during a move or restore, and must be read again. */
+        public static void requireWrongType(CommandException refused) {
+            if (!refused.reply().equals(Errors.WRONG_TYPE)) {
+                throw refused;
+            }
+        }
+
         /** Inspects a key under the group's shared lock. */
         @FunctionalInterface
         public interface Count {
@@ -131,8 +139,12 @@ public record Blocking(
             return new Availability(type.getSimpleName(), (keys, key, isFirst) -> {
                 try {
                     return keys.find(key, type).map(size::applyAsLong).orElse(0L);
-                } catch (CommandException wrongType) {
-                    return isFirst ? ALL_CLIENTS : 0;
+                } catch (CommandException refused) {
+                    if (isFirst) {
+                        return ALL_CLIENTS;
+                    }
+                    requireWrongType(refused);
+                    return 0;
                 }
             });
         }

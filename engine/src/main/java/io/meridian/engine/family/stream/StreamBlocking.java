@@ -122,7 +122,8 @@ final class StreamBlocking {
             return Optional.empty();
         }
         Bytes group = line.groupName();
-        Availability entries = new Availability("group " + group, (keys, key, _) -> newEntries(keys, key, group));
+        Availability entries =
+                new Availability("group " + group, (keys, key, isFirst) -> newEntries(keys, key, group, isFirst));
         // The first run creates the consumer and resets its idle time.
         return Optional.of(Blocking.forWrite(args, line.timeoutMillis(), line.keys(), entries)
                 .triedFirst());
@@ -132,11 +133,14 @@ final class StreamBlocking {
      * The number of entries not yet delivered to a group. If the stream or group is gone, all blocked clients are
      * woken.
      */
-    private static long newEntries(KeyspaceView keys, Bytes key, Bytes group) {
+    private static long newEntries(KeyspaceView keys, Bytes key, Bytes group, boolean isFirst) {
         Optional<StreamValue> stream;
         try {
             stream = keys.find(key, StreamValue.class);
-        } catch (CommandException wrongType) {
+        } catch (CommandException refused) {
+            if (!isFirst) {
+                Availability.requireWrongType(refused);
+            }
             return Availability.ALL_CLIENTS;
         }
         ConsumerGroup reader =

@@ -16,9 +16,11 @@ import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.command.Blocking;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.RedisCli;
@@ -27,6 +29,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +103,30 @@ class RestoreCommandsTest {
 
         assertThat(lock(7, 0).isHeld()).isFalse();
         assertThat(lock(7, 1).isHeld()).isFalse();
+    }
+
+    /** Otherwise the leader would take the key for empty, and not read it again. */
+    @Test
+    void aBlockedClientsKeyIsUnreadableRatherThanEmptyOrOfAnotherType() {
+        List<Blocking.Availability> waits = Stream.of("BLPOP old 0", "XREADGROUP GROUP g c BLOCK 0 STREAMS old >")
+                .map(line -> Args.of(CommandLine.split(line)))
+                .map(line -> AllCommands.TABLE
+                        .require(line)
+                        .parseBlocking(line)
+                        .orElseThrow()
+                        .availability())
+                .toList();
+        Bytes key = Bytes.of("old");
+        assertThat(waits.getFirst().count().of(redis.state().view(0, 0, 1_000, 0), key, false))
+                .isZero();
+
+        var _ = lock(7, 0);
+
+        KeyspaceView keys = redis.state().view(0, 0, 1_000, 0);
+        for (Blocking.Availability wait : waits) {
+            assertThatThrownBy(() -> wait.count().of(keys, key, false)).hasMessageContaining("being restored");
+            assertThat(wait.count().of(keys, key, true)).isEqualTo(Blocking.Availability.ALL_CLIENTS);
+        }
     }
 
     @Test
