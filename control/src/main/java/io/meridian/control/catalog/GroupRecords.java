@@ -107,7 +107,9 @@ public final class GroupRecords {
 
     /** Opens a database or updates its copy, in these groups and those to which they have passed keys. */
     Responses open(DatabaseRecord record, Collection<String> first, Map<String, ControlException> down) {
-        Args line = CatalogCommands.openLine(record.getId(), RecordRules.copyOf(record));
+        Args line = record.getRevision() > RecordRules.FIRST_ACTIVE_REVISION
+                ? CatalogCommands.updateLine(record.getId(), RecordRules.copyOf(record))
+                : CatalogCommands.openLine(record.getId(), RecordRules.copyOf(record));
         return walk(first, down, group -> write(group, line), GroupRecords::successors);
     }
 

@@ -103,9 +103,8 @@ class CommandTableTest {
                         "MERIDIAN|MOVE",
                         "MERIDIAN|RECORD-RELEASE",
                         "MERIDIAN|DATABASE-DROP",
-                        "MERIDIAN|RESTORE-LOCK",
+                        "MERIDIAN|DATABASE-UPDATE",
                         "MERIDIAN|RESTORE-CANCEL",
-                        "MERIDIAN|RESTORE-FLUSH",
                         "MERIDIAN|RESTORE-UNLOCK",
                         "SCRIPT|FLUSH",
                         "SWAPDB");

@@ -42,7 +42,7 @@ public final class CatalogCommands {
     private static final int STEP_ARGS = 4;
     private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI};
 
-    /** The commands that delete a database are flagged as removals, so that they run when a disk is full. */
+    /** The commands that delete a database or its tokens are flagged as removals, so that they run on a full disk. */
     private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, REMOVES};
 
     public static final List<Command> ALL = Stream.<Command>of(
@@ -50,6 +50,7 @@ public final class CatalogCommands {
                     MERIDIAN.write("MERIDIAN|RECORD-RELEASE", -6, NONE, SINCE, args -> write(args, true), REMOVAL),
                     MERIDIAN.read("MERIDIAN|RECORD-CHANGES", 4, NONE, SINCE, CatalogCommands::changes, INTERNAL),
                     MERIDIAN.write("MERIDIAN|DATABASE-OPEN", 4, NONE, SINCE, CatalogCommands::open, INTERNAL),
+                    MERIDIAN.write("MERIDIAN|DATABASE-UPDATE", 4, NONE, SINCE, CatalogCommands::open, REMOVAL),
                     MERIDIAN.write("MERIDIAN|DATABASE-DROP", 3, NONE, SINCE, CatalogCommands::drop, REMOVAL),
                     MERIDIAN.read("MERIDIAN|DATABASE-STATUS", 3, NONE, SINCE, CatalogCommands::status, INTERNAL),
                     MERIDIAN.read("MERIDIAN|DATABASE-LIST", 3, NONE, SINCE, CatalogCommands::list, INTERNAL))
@@ -83,10 +84,18 @@ public final class CatalogCommands {
 
     /** Builds the command that opens a database or updates its copy. Its reply is a {@link DatabaseStatus}. */
     public static Args openLine(int id, DatabaseCopy copy) {
+        return copyLine("DATABASE-OPEN", id, copy);
+    }
+
+    /** Like {@link #openLine}, for a later revision. It runs on a full disk, because it may revoke tokens. */
+    public static Args updateLine(int id, DatabaseCopy copy) {
+        return copyLine("DATABASE-UPDATE", id, copy);
+    }
+
+    private static Args copyLine(String name, int id, DatabaseCopy copy) {
         ByteWriter out = new ByteWriter(512);
         copy.writeTo(out);
-        return Args.of(
-                List.of(Bytes.of("MERIDIAN"), Bytes.of("DATABASE-OPEN"), Numbers.format((long) id), out.toBytes()));
+        return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of(name), Numbers.format((long) id), out.toBytes()));
     }
 
     /** Builds the command that drops a database for good. Its reply is a {@link DatabaseStatus}. */

@@ -38,17 +38,20 @@ public final class RestoreCommands {
     private static final String SINCE = "0.3.0";
     private static final Flag[] INTERNAL = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI};
 
-    /** The steps are flagged as removals, so that clients are not locked out by a full disk. */
-    private static final Flag[] STEP = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.REMOVES};
+    /**
+     * The steps that admit clients again are flagged as removals, so that they run on a full disk. The other steps must
+     * not, because the keys could not be loaded afterwards.
+     */
+    private static final Flag[] RELEASE = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.REMOVES};
 
     private static final Flag[] LOAD = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS};
 
     public static final List<Command> ALL = Stream.<Command>of(
-                    MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, STEP),
-                    MERIDIAN.write("MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, STEP),
-                    MERIDIAN.write("MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, STEP),
+                    MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
+                    MERIDIAN.write("MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, RELEASE),
+                    MERIDIAN.write("MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, INTERNAL),
                     MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD),
-                    MERIDIAN.write("MERIDIAN|RESTORE-UNLOCK", 4, KeySpec.NONE, SINCE, RestoreCommands::unlock, STEP),
+                    MERIDIAN.write("MERIDIAN|RESTORE-UNLOCK", 4, KeySpec.NONE, SINCE, RestoreCommands::unlock, RELEASE),
                     MERIDIAN.read("MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
             .toList();
