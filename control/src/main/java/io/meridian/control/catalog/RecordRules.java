@@ -151,6 +151,7 @@ final class RecordRules {
                 Bytes.of(record.getUuid()),
                 record.getRevision(),
                 record.getTokenGeneration(),
+                record.getLimits().hasMemoryBytes() ? record.getLimits().getMemoryBytes() : Long.MAX_VALUE,
                 record.getUsersList().stream()
                         .map(user -> Bytes.of(user.getName()))
                         .toList(),

@@ -48,6 +48,9 @@ public record AclUser(
     private static final Reply.Failure TOO_MANY_RULES =
             new Reply.Failure("ERR a user has at most " + RULES_MAX + " rules, and 64 KiB of them");
 
+    /** The overhead of a rule, password or selector; a user's own is twice that. */
+    private static final int PART_BYTES = 128;
+
     private static final int DIGEST_CHARS = 64;
     private static final String INVALID_DIGEST =
             "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
@@ -266,6 +269,14 @@ public record AclUser(
 
     public Rights rights(Bytes name) {
         return new Rights(name.toString(), selectors);
+    }
+
+    /** The approximate heap bytes of this user. */
+    long memoryBytes() {
+        int parts = passwords.size()
+                + selectors.size()
+                + selectors.stream().mapToInt(Selector::size).sum();
+        return (long) PART_BYTES * (2 + parts) + text().length();
     }
 
     /** The flags in ACL GETUSER's reply. */

@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /**
  * The replicated changes that ACL SETUSER and ACL DELUSER have made to a database's users.
@@ -39,6 +40,30 @@ public final class AclUsers {
     // The changed users that are or were in some node's configuration; configurations may differ between nodes.
     private final NavigableSet<Bytes> configuredNames = new TreeSet<>();
     private long bytes;
+    private long memoryBytes;
+    private LongConsumer account = _ -> {};
+    private LongConsumer checkGrowth = _ -> {};
+
+    /**
+     * Charges the users' heap bytes to an account, now and after each change.
+     *
+     * @param checkGrowth receives their size before they grow to it, and may throw to refuse that
+     */
+    public void chargeTo(LongConsumer account, LongConsumer checkGrowth) {
+        this.account = account;
+        this.checkGrowth = checkGrowth;
+        account.accept(memoryBytes);
+    }
+
+    /** Returns the memory to the account before this object is dropped. */
+    public void release() {
+        account.accept(-memoryBytes);
+    }
+
+    /** The approximate heap bytes of the changed users. */
+    public long memoryBytes() {
+        return memoryBytes;
+    }
 
     /** Finds a user by name. */
     public Optional<AclUser> find(Bytes name, Map<Bytes, AclUser> configured) {
@@ -59,6 +84,10 @@ public final class AclUsers {
         if (more > 0 && bytes + more > BYTES_MAX) {
             throw new CommandException(FULL);
         }
+        long moreMemory = memoryOf(name, Optional.of(user)) - memoryOf(name);
+        if (moreMemory > 0) {
+            checkGrowth.accept(memoryBytes + moreMemory);
+        }
         recordIfConfigured(configured, name);
         set(name, Optional.of(user));
     }
@@ -72,8 +101,7 @@ public final class AclUsers {
         if (configuredNames.contains(name)) {
             set(name, Optional.empty());
         } else {
-            bytes -= sizeOf(name);
-            changed.remove(name);
+            reset(name);
         }
         return true;
     }
@@ -81,6 +109,7 @@ public final class AclUsers {
     /** Forgets all changes to a user, so that it is as configured again. */
     public void reset(Bytes name) {
         bytes -= sizeOf(name);
+        charge(-memoryOf(name));
         changed.remove(name);
         configuredNames.remove(name);
     }
@@ -93,7 +122,22 @@ public final class AclUsers {
 
     private void set(Bytes name, Optional<AclUser> user) {
         bytes += sizeOf(name, user) - sizeOf(name);
+        charge(memoryOf(name, user) - memoryOf(name));
         changed.put(name.copy(), user);
+    }
+
+    private void charge(long more) {
+        memoryBytes += more;
+        account.accept(more);
+    }
+
+    private long memoryOf(Bytes name) {
+        Optional<AclUser> old = changed.get(name);
+        return old == null ? 0 : memoryOf(name, old);
+    }
+
+    private static long memoryOf(Bytes name, Optional<AclUser> user) {
+        return user.map(AclUser::memoryBytes).orElse(0L) + name.length();
     }
 
     private long sizeOf(Bytes name) {
@@ -111,6 +155,7 @@ public final class AclUsers {
         copy.changed.putAll(changed);
         copy.configuredNames.addAll(configuredNames);
         copy.bytes = bytes;
+        copy.memoryBytes = memoryBytes;
         return copy;
     }
 

@@ -3,6 +3,7 @@ package io.meridian.engine.apply;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
@@ -202,7 +203,9 @@ final class Executor {
             keys.budget().fillsOnlyFreed(isFull);
             ScriptCache texts = keys.auxiliary().scriptsToChange(database);
             if (hasOverdrafts()) {
-                texts.allowance(keys.budget().isOverdrawn() ? OVERDRAWN_SCRIPT_BYTES : FULL_SCRIPT_BYTES);
+                // There may be thousands of created databases, whose allowances together would fill the heap.
+                long overdrawnBytes = DatabaseIds.isCreated(database) ? 0 : OVERDRAWN_SCRIPT_BYTES;
+                texts.allowance(keys.budget().isOverdrawn() ? overdrawnBytes : FULL_SCRIPT_BYTES);
             }
             return texts;
         }

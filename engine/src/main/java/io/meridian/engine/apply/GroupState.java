@@ -231,6 +231,11 @@ public final class GroupState {
         return keys.memoryBytes(database);
     }
 
+    /** The bytes that count against a database's limit. */
+    public long usedBytes(int database) {
+        return keys.usedBytes(database);
+    }
+
     /** The databases that have keys here. */
     public Databases databases() {
         return keys.databases();

@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
@@ -231,6 +232,10 @@ final class Items {
         IdempotencyTable.Request known = table.find(request.key(), at.epochMillis(), request.memoryBytesMax())
                 .orElse(null);
         if (known == null) {
+            if (DatabaseIds.isCreated(database) && keys.budget().isOverdrawn()) {
+                // Even a deletion would add its key and its reply.
+                return ABORTED_WITHOUT_MEMORY;
+            }
             return table.isFull(request.memoryBytesMax()) ? TOO_MANY_REQUESTS : null;
         }
         return known.content() == request.content()

@@ -12,10 +12,12 @@ import java.util.List;
  *
  * @param uuid tells the database apart from any other that is given the same id
  * @param tokenGeneration increases with each token rotation
+ * @param memoryBytesMax the database's memory limit; {@link Long#MAX_VALUE} if it has none
  * @param users the names of the record's users, whose ACL changes a rotation clears
  * @param record opaque to the engine
  */
-public record DatabaseCopy(Bytes uuid, long revision, long tokenGeneration, List<Bytes> users, Bytes record) {
+public record DatabaseCopy(
+        Bytes uuid, long revision, long tokenGeneration, long memoryBytesMax, List<Bytes> users, Bytes record) {
     private static final int OVERHEAD_BYTES = 200;
     private static final int USER_BYTES = 60;
 
@@ -36,13 +38,14 @@ public record DatabaseCopy(Bytes uuid, long revision, long tokenGeneration, List
      * Serializes the copy.
      *
      * <pre>
-     * copy = uuid:bytes revision:varint tokenGeneration:varint count:varint user:bytes* record:bytes
+     * copy = uuid:bytes revision:varint tokenGeneration:varint memoryBytesMax:i64 count:varint user:bytes* record:bytes
      * </pre>
      */
     public void writeTo(ByteWriter out) {
         out.bytes(uuid);
         out.varint(revision);
         out.varint(tokenGeneration);
+        out.i64(memoryBytesMax);
         out.varint(users.size());
         users.forEach(out::bytes);
         out.bytes(record);
@@ -52,11 +55,17 @@ public record DatabaseCopy(Bytes uuid, long revision, long tokenGeneration, List
         Bytes uuid = in.bytes().copy();
         long revision = in.varint();
         long tokenGeneration = in.varint();
+        long memoryBytesMax = in.i64();
         List<Bytes> users = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             users.add(in.bytes().copy());
         }
         return new DatabaseCopy(
-                uuid, revision, tokenGeneration, users, in.bytes().copy());
+                uuid,
+                revision,
+                tokenGeneration,
+                memoryBytesMax,
+                users,
+                in.bytes().copy());
     }
 }

@@ -134,6 +134,10 @@ public final class IdempotencyTable {
         }
     }
 
+    public long memoryBytes() {
+        return requestBytes + replyBytes;
+    }
+
     public boolean isEmpty() {
         return requests.isEmpty();
     }

@@ -41,6 +41,8 @@ public final class NonceTable {
     // From the first second of each range to its last. The ranges do not overlap.
     private final TreeMap<Long, Long> closed = new TreeMap<>();
 
+    private int signaturesMax = SIGNATURES_MAX;
+
     /** The answer to a claim. The names are replies, and so must not change. */
     public enum Verdict {
         ACCEPTED,
@@ -71,7 +73,7 @@ public final class NonceTable {
      */
     public Verdict claim(long createdSeconds, long fingerprint, long nowSeconds) {
         expire(nowSeconds);
-        while (nonces.size() >= SIGNATURES_MAX && nonces.first().second < nowSeconds - FULL_WINDOW_SECONDS) {
+        while (nonces.size() >= signaturesMax && nonces.first().second < nowSeconds - FULL_WINDOW_SECONDS) {
             close(nonces.first().second, nowSeconds);
         }
         Nonce nonce = new Nonce(createdSeconds, fingerprint);
@@ -81,7 +83,7 @@ public final class NonceTable {
         if (isClosed(createdSeconds)) {
             return Verdict.EXPIRED;
         }
-        if (nonces.size() >= SIGNATURES_MAX) {
+        if (nonces.size() >= signaturesMax) {
             return Verdict.FULL;
         }
         nonces.add(nonce);
@@ -133,6 +135,15 @@ public final class NonceTable {
         }
         closed.remove(firsts.get(nearest));
         closed.put(firsts.get(nearest - 1), lasts.get(nearest));
+    }
+
+    /** Sets a lower size limit. This is not replicated state: it is set before each claim. */
+    public void limit(long bytes) {
+        signaturesMax = Math.clamp(bytes / NONCE_BYTES, 1, SIGNATURES_MAX);
+    }
+
+    public long memoryBytes() {
+        return (long) NONCE_BYTES * nonces.size();
     }
 
     /** The number of recorded signatures. */

@@ -4,8 +4,12 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.database.AuxiliaryLimits;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.IdempotencyTable;
@@ -17,6 +21,7 @@ import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.UsageByDay;
+import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
@@ -36,7 +41,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * A group's replicated state other than keys.
@@ -70,7 +74,7 @@ public final class AuxiliaryState {
             List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS, RESTORE_LOCK);
 
     private final MemoryAccount memory;
-    private final LongConsumer reserveMemory;
+    private final EntryBudget budget;
     private final Effects effects;
     private final KeyOwnerships ownerships;
     private final StorageLedger storage;
@@ -104,18 +108,43 @@ public final class AuxiliaryState {
      * Creates empty state.
      *
      * @param memory is charged for scripts and stored replies
-     * @param reserveMemory reserves memory for scripts; see {@link ScriptCache}
+     * @param budget decides whether scripts and users may grow
      * @param effects is notified when users change
      */
-    AuxiliaryState(MemoryAccount memory, LongConsumer reserveMemory, Effects effects) {
+    AuxiliaryState(MemoryAccount memory, EntryBudget budget, Effects effects) {
         this.memory = memory;
-        this.reserveMemory = reserveMemory;
+        this.budget = budget;
         this.effects = effects;
         this.ownerships = new KeyOwnerships(memory);
         this.storage = new StorageLedger(ownerships);
-        this.subscribers = new SubscriberTable(memory::add);
+        this.subscribers =
+                new SubscriberTable(memory::add, database -> limitsOf(database).subscriberBytes());
         this.records = new RecordTable(memory);
         this.databases = new OpenDatabases(memory);
+    }
+
+    private AuxiliaryLimits limitsOf(int database) {
+        DatabaseCopy copy = DatabaseIds.isCreated(database) ? databases.find(database) : null;
+        return copy == null ? AuxiliaryLimits.NONE : AuxiliaryLimits.of(copy.memoryBytesMax());
+    }
+
+    /**
+     * The heap bytes of a created database's scripts, functions, users, idempotency keys, signatures and subscriber
+     * counts, which count as its memory together with its keys. For any other database they do not, and this is 0.
+     */
+    public long chargedBytes(int database) {
+        if (!DatabaseIds.isCreated(database)) {
+            return 0;
+        }
+        ScriptCache texts = scripts(database);
+        IdempotencyTable requests = idempotencyTables.get(database);
+        NonceTable nonces = nonceTables.get(database);
+        return texts.memoryBytes()
+                + texts.libraries().memoryBytes()
+                + users(database).memoryBytes()
+                + (requests == null ? 0 : requests.memoryBytes())
+                + (nonces == null ? 0 : nonces.memoryBytes())
+                + subscribers.memoryBytes(database);
     }
 
     SubscriberTable subscribers() {
@@ -163,7 +192,9 @@ public final class AuxiliaryState {
      */
     void drop(int database, boolean mainOnly, boolean shared) {
         if (mainOnly) {
-            if (users.remove(database) != null) {
+            AclUsers removed = users.remove(database);
+            if (removed != null) {
+                removed.release();
                 changedUsers.add(database);
             }
             usages.remove(database);
@@ -208,8 +239,25 @@ public final class AuxiliaryState {
     }
 
     void users(int database, AclUsers moved) {
-        users.put(database, moved);
+        Optional.ofNullable(users.put(database, charged(database, moved))).ifPresent(AclUsers::release);
         changedUsers.add(database);
+    }
+
+    /** The users of other databases are not in the memory account, because changing it needs a feature level. */
+    private AclUsers charged(int database, AclUsers own) {
+        if (DatabaseIds.isCreated(database)) {
+            own.chargeTo(memory::add, bytes -> checkUserBytes(database, bytes));
+        }
+        return own;
+    }
+
+    private void checkUserBytes(int database, long bytes) {
+        budget.checkNotOverdrawn();
+        long limit = limitsOf(database).userBytes();
+        if (bytes > limit) {
+            throw new CommandException(FailureKind.OOM.failure(
+                    "the users of this database may take " + limit + " bytes: ACL DELUSER removes some"));
+        }
     }
 
     void usage(int database, UsageByDay moved) {
@@ -227,7 +275,13 @@ public final class AuxiliaryState {
 
     /** A database's script cache, for modification by a log entry. */
     public ScriptCache scriptsToChange(int database) {
-        return scripts.computeIfAbsent(database, _ -> new ScriptCache(memory, reserveMemory));
+        ScriptCache texts = scripts.computeIfAbsent(database, _ -> new ScriptCache(memory, budget::reserve));
+        // A restore must not fail once it has emptied the database.
+        texts.limit(
+                restoreLocks.isHeld(database)
+                        ? Long.MAX_VALUE
+                        : limitsOf(database).scriptBytes());
+        return texts;
     }
 
     /** A database's ACL user changes on top of the configuration, for reading only. */
@@ -239,7 +293,7 @@ public final class AuxiliaryState {
     AclUsers usersToChange(int database) {
         effects.usersChanged(database);
         changedUsers.add(database);
-        return users.computeIfAbsent(database, _ -> new AclUsers());
+        return users.computeIfAbsent(database, _ -> charged(database, new AclUsers()));
     }
 
     /**
@@ -272,7 +326,9 @@ public final class AuxiliaryState {
     }
 
     NonceTable noncesToChange(int database) {
-        return nonceTables.computeIfAbsent(database, _ -> new NonceTable(memory));
+        NonceTable table = nonceTables.computeIfAbsent(database, _ -> new NonceTable(memory));
+        table.limit(limitsOf(database).nonceBytes());
+        return table;
     }
 
     /** A database's usage counters, for reading only. */

@@ -53,7 +53,7 @@ public final class GroupKeys {
     private final EntryBudget budget = new EntryBudget(memory, useClock);
     private final Effects effects = new Effects();
     private final NumberedKeys empty;
-    private final AuxiliaryState auxiliary = new AuxiliaryState(memory, budget::reserve, effects);
+    private final AuxiliaryState auxiliary = new AuxiliaryState(memory, budget, effects);
     private final KeyOwnerships ownerships = auxiliary.ownerships();
     private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
     private final Databases databases;
@@ -236,7 +236,7 @@ public final class GroupKeys {
 
     /** Records the sizes that the entry has changed. */
     public void endEntry(long nowMillis) {
-        auxiliary.storage().endEntry(featureLevel, wallSecond(nowMillis), this::memoryBytes);
+        auxiliary.storage().endEntry(featureLevel, wallSecond(nowMillis), this::usedBytes);
     }
 
     /** Converts a group time to seconds of the agreed wall clock. */
@@ -285,6 +285,11 @@ public final class GroupKeys {
     public long memoryBytes(int database) {
         DatabaseKeys keys = databases.find(database);
         return keys == null ? 0 : keys.bytes;
+    }
+
+    /** The bytes that count against a database's limit and are metered; see {@link AuxiliaryState#chargedBytes}. */
+    public long usedBytes(int database) {
+        return memoryBytes(database) + auxiliary.chargedBytes(database);
     }
 
     public Residency residency() {

@@ -170,6 +170,9 @@ public interface KeyspaceView {
     /** Visits every unexpired key until the visitor returns false. */
     void forEach(BiPredicate<Bytes, Value> visitor);
 
+    /** See {@link AuxiliaryState#chargedBytes}. */
+    long auxiliaryBytes();
+
     /** The database's script cache, for reading only. */
     ScriptCache scripts();
 

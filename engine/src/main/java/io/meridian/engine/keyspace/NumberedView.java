@@ -239,6 +239,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public long auxiliaryBytes() {
+        return keys.auxiliary().chargedBytes(database);
+    }
+
+    @Override
     public ScriptCache scripts() {
         requireAny();
         return keys.auxiliary().scripts(database);

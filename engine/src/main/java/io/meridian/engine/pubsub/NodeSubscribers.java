@@ -61,14 +61,18 @@ final class NodeSubscribers {
         isSuspended = value;
     }
 
-    /** Sets the count of a topic; 0 removes the topic. */
-    void set(Topic.Count count) {
+    long memoryBytes() {
+        return bytes;
+    }
+
+    /** Sets the count of a topic; 0 removes the topic. A new topic is recorded only within the given size limit. */
+    void set(Topic.Count count, long limitBytes) {
         NavigableMap<Bytes, Counted> ofKind = of(count.topic().kind());
         Bytes name = count.topic().name();
         Counted before = ofKind.get(name);
         if (before == null) {
             if (count.subscribers() > 0) {
-                add(count);
+                add(count, Math.min(limitBytes, BYTES_MAX));
             }
         } else if (count.subscribers() > 0) {
             ofKind.put(name, new Counted(count.subscribers(), before.glob()));
@@ -78,7 +82,7 @@ final class NodeSubscribers {
         }
     }
 
-    private void add(Topic.Count count) {
+    private void add(Topic.Count count, long limitBytes) {
         Topic topic = count.topic();
         boolean isPattern = topic.kind() == Topic.Kind.PATTERN;
         if (isPattern && of(Topic.Kind.PATTERN).size() >= PATTERNS_MAX) {
@@ -87,7 +91,7 @@ final class NodeSubscribers {
         Bytes name = topic.name().copy();
         Glob glob = isPattern ? Glob.of(name) : null;
         long more = bytesOf(name, glob);
-        if (bytes + more <= BYTES_MAX) {
+        if (bytes + more <= limitBytes) {
             of(topic.kind()).put(name, new Counted(count.subscribers(), glob));
             account(more);
         }
@@ -169,7 +173,7 @@ final class NodeSubscribers {
                 if (subscribers < 1 || subscribers > Integer.MAX_VALUE) {
                     throw new CorruptBytesException("a channel with " + subscribers + " subscribers");
                 }
-                read.set(new Topic.Count(topic, (int) subscribers));
+                read.set(new Topic.Count(topic, (int) subscribers), BYTES_MAX);
             }
         }
         return read;

@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class SubscriberTable {
     private static final long MESSAGE_WORK_MIN = 256;
 
     private final LongConsumer memory;
+    private final IntToLongFunction limitBytes;
     // The entry whose messages were matched last, and their work. It is not saved, since snapshots fall between
     // entries.
     private long entryIndex;
@@ -64,9 +66,30 @@ public final class SubscriberTable {
         GONE
     }
 
-    /** @param memory receives each change in heap bytes, positive or negative */
-    public SubscriberTable(LongConsumer memory) {
+    /**
+     * Creates an empty table.
+     *
+     * @param memory receives each change in heap bytes, positive or negative
+     * @param limitBytes by database, the size limit for the counts of one node
+     */
+    public SubscriberTable(LongConsumer memory, IntToLongFunction limitBytes) {
         this.memory = memory;
+        this.limitBytes = limitBytes;
+    }
+
+    /** The heap bytes of a database's counts. */
+    public long memoryBytes(int database) {
+        Map<String, NodeSubscribers> nodes = databases.get(database);
+        return nodes == null
+                ? 0
+                : nodes.values().stream()
+                        .mapToLong(NodeSubscribers::memoryBytes)
+                        .sum();
+    }
+
+    private void set(int database, NodeSubscribers reported, List<Topic.Count> counts) {
+        long limit = limitBytes.applyAsLong(database);
+        counts.forEach(count -> reported.set(count, limit));
     }
 
     /** Replaces all counts of a node. */
@@ -75,7 +98,7 @@ public final class SubscriberTable {
         if (!counts.isEmpty()) {
             NodeSubscribers reported = new NodeSubscribers(process, memory);
             put(database, node, reported);
-            counts.forEach(reported::set);
+            set(database, reported, counts);
         }
     }
 
@@ -83,7 +106,7 @@ public final class SubscriberTable {
     public boolean update(int database, String node, long process, List<Topic.Count> counts) {
         NodeSubscribers reported = find(database, node, process);
         if (reported != null) {
-            counts.forEach(reported::set);
+            set(database, reported, counts);
         }
         return reported != null;
     }

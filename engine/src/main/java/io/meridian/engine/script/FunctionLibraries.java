@@ -59,6 +59,7 @@ public final class FunctionLibraries {
     private final LongConsumer reserveMemory;
     private long bytes;
     private long steps;
+    private long limitBytes = Long.MAX_VALUE;
 
     /**
      * Creates an empty set of libraries.
@@ -136,8 +137,16 @@ public final class FunctionLibraries {
         put(library);
     }
 
+    void limit(long bytesMax) {
+        limitBytes = bytesMax;
+    }
+
     private void reserve(long more) {
         if (more > 0) {
+            if (bytes + more > limitBytes) {
+                throw new CommandException(FailureKind.OOM.failure("the libraries of this database may take "
+                        + limitBytes + " bytes: FUNCTION DELETE removes one"));
+            }
             reserveMemory.accept(more);
         }
     }

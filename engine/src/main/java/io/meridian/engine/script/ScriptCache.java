@@ -48,6 +48,7 @@ public final class ScriptCache {
     private long loadedBytes;
     private long evaluatedBytes;
     private long allowanceBytes;
+    private long limitBytes = Long.MAX_VALUE;
 
     /**
      * Creates an empty cache.
@@ -73,6 +74,15 @@ public final class ScriptCache {
         allowanceBytes = bytes;
     }
 
+    /**
+     * Sets a lower size limit for each kind of script, and for the functions. Like the allowance, it is set before each
+     * change. What is stored already may exceed it.
+     */
+    public void limit(long bytes) {
+        limitBytes = bytes;
+        libraries.limit(bytes);
+    }
+
     /** A script's source; empty if the script is unknown. */
     public Optional<Bytes> find(Bytes digest) {
         Bytes text = loaded.get(digest);
@@ -83,6 +93,10 @@ public final class ScriptCache {
     public void load(Bytes digest, Bytes text) {
         if (loaded.containsKey(digest)) {
             return;
+        }
+        if (loadedBytes + sizeOf(text) > limitBytes) {
+            throw new CommandException(FailureKind.OOM.failure("the loaded scripts of this database may take "
+                    + limitBytes + " bytes: SCRIPT FLUSH forgets all of them"));
         }
         if (loadedBytes + sizeOf(text) > BYTES_MAX) {
             throw new CommandException(FULL);
@@ -112,7 +126,7 @@ public final class ScriptCache {
      * one that frees memory.
      */
     public void use(Bytes digest, Bytes text) {
-        if (loaded.containsKey(digest)) {
+        if (loaded.containsKey(digest) || sizeOf(text) > limitBytes) {
             return;
         }
         if (!evaluated.containsKey(digest) && evaluatedBytes + sizeOf(text) > allowanceBytes) {
@@ -122,18 +136,14 @@ public final class ScriptCache {
                 return; // The script still runs, and its client has the source.
             }
         }
-        putEvaluated(digest, text);
+        putEvaluated(digest, text, Math.min(limitBytes, BYTES_MAX));
     }
 
     /** Like {@link #use}, but evicts to stay within the allowance, so that a read-only user cannot fill the memory. */
     public void useIfSmall(Bytes digest, Bytes text) {
-        if (!loaded.containsKey(digest) && sizeOf(text) <= allowanceBytes) {
-            putEvaluated(digest, text, Math.max(evaluatedBytes, allowanceBytes));
+        if (!loaded.containsKey(digest) && sizeOf(text) <= Math.min(allowanceBytes, limitBytes)) {
+            putEvaluated(digest, text, Math.min(limitBytes, Math.max(evaluatedBytes, allowanceBytes)));
         }
-    }
-
-    private void putEvaluated(Bytes digest, Bytes text) {
-        putEvaluated(digest, text, BYTES_MAX);
     }
 
     private void putEvaluated(Bytes digest, Bytes text, long bytesMax) {
@@ -225,7 +235,7 @@ public final class ScriptCache {
             putLoaded(in.bytes(), in.bytes());
         }
         for (int left = in.count(); left > 0; left--) {
-            putEvaluated(in.bytes(), in.bytes());
+            putEvaluated(in.bytes(), in.bytes(), BYTES_MAX);
         }
         libraries.readFrom(in);
     }

@@ -123,7 +123,12 @@ class CatalogCommandsTest {
 
     private static DatabaseCopy copy(long revision, long tokenGeneration) {
         return new DatabaseCopy(
-                Bytes.of("uuid"), revision, tokenGeneration, List.of(AclUsers.DEFAULT), Bytes.of("record " + revision));
+                Bytes.of("uuid"),
+                revision,
+                tokenGeneration,
+                1 << 20,
+                List.of(AclUsers.DEFAULT),
+                Bytes.of("record " + revision));
     }
 
     private static RecordTable.Step put(String key, long expected, String value) {
@@ -231,7 +236,7 @@ class CatalogCommandsTest {
 
         assertThat(us.open(SHOP, copy(4, 7))).isEqualTo(copy(5, 7));
         assertThat(us.open(SHOP, copy(6, 6))).isEqualTo(copy(5, 7));
-        assertThat(us.open(SHOP, new DatabaseCopy(Bytes.of("other"), 9, 9, List.of(), Bytes.EMPTY)))
+        assertThat(us.open(SHOP, new DatabaseCopy(Bytes.of("other"), 9, 9, Long.MAX_VALUE, List.of(), Bytes.EMPTY)))
                 .isEqualTo(copy(5, 7));
     }
 

@@ -174,7 +174,10 @@ public final class EngineReplica implements Replica, AutoCloseable {
         try {
             state.keyspace(OpenDatabases.SYSTEM_ID, 0, new EntryContext(0, 0, 0))
                     .databaseSteps()
-                    .open(database, new DatabaseCopy(Bytes.of("uuid-" + database), 1, 0, List.of(), Bytes.EMPTY));
+                    .open(
+                            database,
+                            new DatabaseCopy(
+                                    Bytes.of("uuid-" + database), 1, 0, Long.MAX_VALUE, List.of(), Bytes.EMPTY));
         } finally {
             lock.writeLock().unlock();
         }

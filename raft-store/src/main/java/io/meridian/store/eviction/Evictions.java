@@ -149,15 +149,16 @@ public final class Evictions {
         if (bytes > 0 && policy.evicts()) {
             written.put(database, CHECKS_AFTER_WRITE);
         }
-        long used = group.memoryBytes(database);
+        long used = group.usedBytes(database);
+        long evictable = group.memoryBytes(database);
         long left = memory.freeBytesFor(database, used, freeBytes());
         long slack = memory.slackOf(database);
         // A write that would not fit even into an empty database must not evict all other keys.
-        boolean canEvict = policy.evicts() && (bytes == 0 || bytes <= left + used);
+        boolean canEvict = policy.evicts() && (bytes == 0 || bytes <= left + evictable);
         // Each in-flight entry adds about as much, and is not applied yet.
         long missing = bytes
                 + Math.min(slack, bytes * (entriesInFlightMax - 1))
-                + keptFree(group, database, left + used)
+                + keptFree(group, database, left + evictable)
                 - left;
         // A database that has just fallen asleep wakes with this entry, and evicts with the next.
         boolean isAsleep = group.residency().stubOf(database) != null;
@@ -261,7 +262,7 @@ public final class Evictions {
             EvictionPolicy policy = memory.rules().policyOf(database);
             long used = policy.evicts() ? group.memoryBytes(database) : 0;
             if (used > 0) {
-                long left = memory.freeBytesFor(database, used, freeBytes());
+                long left = memory.freeBytesFor(database, group.usedBytes(database), freeBytes());
                 max = Math.min(max, admittedImmediately(group, left, memory.slackOf(database)));
                 if (left < keptFree(group, database, left + used) && hasVictims(group, database, policy)) {
                     found.add(database);

@@ -14,8 +14,9 @@ import java.util.TreeMap;
  * Statistics on the numbered databases of a client's database, from the local replicas.
  *
  * @param id the database's id; -1 for an unauthenticated client
+ * @param auxiliaryBytes the memory that the database is charged for besides its keys
  */
-record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts) {
+record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long auxiliaryBytes) {
     /** The database id of an unauthenticated client. */
     private static final int UNKNOWN = -1;
 
@@ -56,9 +57,11 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts) {
     static DatabaseReport of(Session client) {
         Map<Integer, Numbered> all = new TreeMap<>();
         Scripts[] scripts = {Scripts.NONE};
+        long[] auxiliaryBytes = {0};
 
         client.readCounters(view -> {
             scripts[0] = Scripts.of(view.scripts());
+            auxiliaryBytes[0] += view.auxiliaryBytes();
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                 KeyspaceView keys = view.numbered(number);
                 all.merge(
@@ -73,7 +76,7 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts) {
                         Numbered::plus);
             }
         });
-        return new DatabaseReport(idOf(client), List.copyOf(all.values()), scripts[0]);
+        return new DatabaseReport(idOf(client), List.copyOf(all.values()), scripts[0], auxiliaryBytes[0]);
     }
 
     /** The id of a client's database; -1 if the client is unauthenticated. */
@@ -86,7 +89,7 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts) {
     }
 
     long memoryBytes() {
-        return numbered.stream().mapToLong(Numbered::memoryBytes).sum();
+        return numbered.stream().mapToLong(Numbered::memoryBytes).sum() + auxiliaryBytes;
     }
 
     /** INFO's Keyspace section: one line per non-empty numbered database. */
