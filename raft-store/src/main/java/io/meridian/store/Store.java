@@ -360,6 +360,11 @@ public final class Store implements AutoCloseable {
         return disk.freeBytes();
     }
 
+    /** Whether writes are still accepted after this many more bytes are on the disk. */
+    public boolean hasDiskSpaceFor(long bytes) {
+        return disk.hadSpaceFor(bytes);
+    }
+
     /** Whether a disk write has been in progress for seconds. */
     public boolean isDiskHanging() {
         return disk.isHanging();

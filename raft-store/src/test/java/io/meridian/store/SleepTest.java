@@ -10,11 +10,14 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.notify.Effects;
+import io.meridian.store.files.SmallDisk;
 import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.sleep.SleepRule;
 import io.meridian.store.state.DatabaseWalk;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,57 @@ import org.junit.jupiter.api.io.TempDir;
 final class SleepTest {
     @TempDir
     Path directory;
+
+    @Test
+    void aDatabaseThatWakesSoonStaysAwakeInProportionToItsSize() throws Exception {
+        try (SleepingCluster cluster = SleepingCluster.of(directory, "a")) {
+            cluster.fill(1, 0, 10);
+            for (int from = 0; from < 10_000; from += 200) {
+                cluster.fill(2, from, from + 200);
+            }
+            cluster.rule = SleepRule.requested(Duration.ofMillis(100));
+            eventually("both sleep", () -> cluster.isAsleep("a", 1) && cluster.isAsleep("a", 2));
+
+            cluster.fill(2, 0, 1);
+            for (int round = 0; round < 3; round++) {
+                cluster.fill(1, 0, 1);
+                eventually("the small one sleeps again", () -> cluster.isAsleep("a", 1));
+            }
+
+            assertThat(cluster.isAsleep("a", 2)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aReplayThatNeedsRoomUsesTheLastOfTheDiskAndThenSaysWhyItWaits() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 400);
+                SleepingCluster cluster = SleepingCluster.of(disk.folder(), "a")) {
+            for (int from = 0; from < 6_000; from += 200) {
+                cluster.fill(1 + from / 3_000, from, from + 200);
+            }
+            cluster.nodes.stop("a");
+            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(128 * SmallDisk.MIB));
+            cluster.nodes.setUp(store -> {
+                store.sleep().rules(_ -> cluster.rule);
+                store.walkMemory().heapBytes(6 * SmallDisk.MIB);
+            });
+            disk.fill(17 * SmallDisk.MIB);
+
+            cluster.nodes.start("a");
+            Store store = cluster.nodes.running("a").store();
+            eventually("the replay waits", () -> store.sleep().stallReason().isPresent());
+
+            // Still less than a snapshot must leave free.
+            try (FileChannel filler =
+                    FileChannel.open(disk.folder().resolve("of-another-program"), StandardOpenOption.WRITE)) {
+                filler.truncate(filler.size() - 20 * SmallDisk.MIB);
+            }
+            eventually("the replay ends", () -> store.keyCount(2) == 3_000);
+            assertThat(store.isAsleep(1)).isTrue();
+            disk.free();
+        }
+    }
 
     @Test
     void databasesSleepThroughSnapshotsAndRestartsAndWakeAtTheirNextCommand() throws Exception {

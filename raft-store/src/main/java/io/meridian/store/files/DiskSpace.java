@@ -113,6 +113,12 @@ public final class DiskSpace {
         return freeBytes - bytes >= freeBytesMin / 8 * 3;
     }
 
+    /** Whether a file fits without which a replica cannot apply its log. Only the space to elect a leader is left. */
+    public boolean hasSpaceAsLastResort(long bytes) throws IOException {
+        refresh();
+        return freeBytes - bytes >= freeBytesMin / 8;
+    }
+
     /** Whether a replica may accept this many bytes of entries from its leader. */
     public boolean hasSpaceForEntries(long bytes, boolean isVoter) throws IOException {
         if (isShort()) {

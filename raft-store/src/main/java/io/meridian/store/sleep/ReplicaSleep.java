@@ -52,6 +52,12 @@ public final class ReplicaSleep implements Residency.Host {
     /** For this long after a wake, keys that expired during the sleep may still be there. */
     private static final long EXPIRING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /**
+     * A database that wakes soon after it slept is not written again at more than this rate, unless memory is short.
+     * Its owner chooses the idle time, and could otherwise have all replicas rewrite it every few seconds.
+     */
+    private static final long REWRITE_BYTES_PER_MILLI = 256;
+
     /** How much the replica grows between two checks of the node's memory. */
     private static final long CHECK_BYTES = 64 << 10;
 
@@ -66,6 +72,10 @@ public final class ReplicaSleep implements Residency.Host {
     private final Map<Integer, Wake> wakes = new ConcurrentHashMap<>();
     private final Map<Integer, Long> wokenNanos = new ConcurrentHashMap<>();
     private final Map<Integer, Expiring> expiring = new ConcurrentHashMap<>();
+
+    /** Until when, by {@link SleepScheduler#millis}, a database that has slept lately does not sleep for being idle. */
+    private final Map<Integer, Long> holdOffs = new ConcurrentHashMap<>();
+
     private final Set<Integer> queuedIdle = ConcurrentHashMap.newKeySet();
     private final AtomicLong unsavedBytes = new AtomicLong();
     private volatile boolean isClosed;
@@ -74,6 +84,13 @@ public final class ReplicaSleep implements Residency.Host {
     private int reviewPosition;
     // Applier thread only.
     private long checkedBytes;
+
+    /** Why a database is put to sleep; the more urgent, the more of the disk's reserve its file may take. */
+    enum Urgency {
+        LOW,
+        MEMORY_FULL,
+        ENTRY_WAITS
+    }
 
     /** A wake that one thread performs and others wait for. Its result is the error for clients, or null. */
     private record Wake(AtomicBoolean isClaimed, CompletableFuture<Reply.@Nullable Failure> result) {}
@@ -154,6 +171,19 @@ public final class ReplicaSleep implements Residency.Host {
         return state.read(held -> stubOf(database) == null && held.memoryBytes(database) > 0);
     }
 
+    /** How much more than the node's free memory a database may take once its keys are replaced by this many bytes. */
+    public long bytesFreedByReplacing(int database, long newBytes) {
+        long own = state.read(held -> stubOf(database) == null ? held.memoryBytes(database) : 0L);
+        long pinned = maySleepWith(database, own) ? 0 : own;
+        return node.canWrite()
+                ? pinned + node.countedBytesFreedBy(this, database, maySleepWith(database, newBytes))
+                : own;
+    }
+
+    private boolean maySleepWith(int database, long bytes) {
+        return bytes >= Residency.SLEEP_BYTES_MIN && bytes <= sleepBytesMax(database);
+    }
+
     /** The stubs of all sleeping databases, in ascending order of id. */
     public List<SleepingKeys> sleepers() {
         return state.read(held -> held.residency().sleepers());
@@ -186,6 +216,8 @@ public final class ReplicaSleep implements Residency.Host {
     public void tick() {
         wokenNanos.values().removeIf(nanos -> clock.nanos() - nanos > WOKEN_NANOS);
         expiring.values().removeIf(woken -> clock.nanos() - woken.wokenNanos > EXPIRING_NANOS);
+        long now = node.millis();
+        holdOffs.values().removeIf(until -> until <= now);
         state.inspectSoon(this::review);
     }
 
@@ -194,7 +226,10 @@ public final class ReplicaSleep implements Residency.Host {
         held.useClock().millis(now);
         reviewPosition = held.databases().forEachInSlice(reviewPosition, database -> {
             Candidate candidate = held.residency().review(database);
-            if (candidate != null && isIdle(candidate, now) && queuedIdle.add(database)) {
+            if (candidate != null
+                    && isIdle(candidate, now)
+                    && !holdOffs.containsKey(database)
+                    && queuedIdle.add(database)) {
                 node.writer.execute(() -> {
                     Callbacks.run(() -> sleepIfUnusedSince(candidate));
                     queuedIdle.remove(database);
@@ -231,27 +266,33 @@ public final class ReplicaSleep implements Residency.Host {
      * @return why it stays awake; empty if it is asleep
      */
     public Optional<String> sleep(int database) {
-        return sleep(database, null, false);
+        return sleep(database, null, Urgency.LOW);
     }
 
     void sleepIfUnusedSince(Candidate candidate) {
-        var _ = sleep(candidate.database(), candidate, false);
+        if (sleep(candidate.database(), candidate, Urgency.LOW).isEmpty()) {
+            holdOff(candidate.database(), candidate.bytes());
+        }
+    }
+
+    private void holdOff(int database, long bytes) {
+        holdOffs.put(database, node.millis() + bytes / REWRITE_BYTES_PER_MILLI);
     }
 
     /** Returns whether the database is asleep now. */
-    boolean sleepForRoom(int database) {
+    boolean sleepForRoom(int database, Urgency urgency) {
         Long since = wokenNanos.get(database);
         if (since != null) {
             LockSupport.parkNanos(WOKEN_NANOS - (clock.nanos() - since));
         }
-        return sleep(database, null, true).isEmpty();
+        return sleep(database, null, urgency).isEmpty();
     }
 
     /**
      * @param idle the database as it was found idle, if it must not have been used since
-     * @param isUrgent whether the file may take the space that the disk keeps for writes
+     * @param urgency how much of the disk the file may take
      */
-    private Optional<String> sleep(int database, @Nullable Candidate idle, boolean isUrgent) {
+    private Optional<String> sleep(int database, @Nullable Candidate idle, Urgency urgency) {
         if (isStopped()) {
             return Optional.of("the replica has stopped");
         }
@@ -267,7 +308,7 @@ public final class ReplicaSleep implements Residency.Host {
             if (idle != null && !departure.canLeaveIfIdleSince(idle.usedMillis())) {
                 return Optional.of("it is in use");
             }
-            SleepingKeys stub = fileFor(database, departure, isUrgent).orElse(null);
+            SleepingKeys stub = fileFor(database, departure, urgency).orElse(null);
             if (stub != null
                     && state.change(held -> (idle == null || departure.canLeaveIfIdleSince(idle.usedMillis()))
                             && held.residency().finishSleep(departure, stub))) {
@@ -289,20 +330,26 @@ public final class ReplicaSleep implements Residency.Host {
     }
 
     /** An intact file with the database's keys, written unless there is one; empty if they change meanwhile. */
-    private Optional<SleepingKeys> fileFor(int database, Departure departure, boolean isUrgent) throws IOException {
+    private Optional<SleepingKeys> fileFor(int database, Departure departure, Urgency urgency) throws IOException {
         SleepingKeys known = departure.file();
         // The keys in memory may be the last good copy.
         if (known != null && folder.problemWith(known).isEmpty()) {
             return Optional.of(known);
         }
-        requireSpace(departure.bytes(), isUrgent);
+        requireSpace(departure.bytes(), urgency);
         return folder.write(
                 database,
                 out -> SleepFile.write(departure, step -> !isClosed && state.read(_ -> step.getAsBoolean()), out));
     }
 
-    private void requireSpace(long bytes, boolean isUrgent) throws IOException {
-        if (!(isUrgent ? disk.hasSpaceForSnapshot(bytes) : disk.hasSpaceToReceive(bytes, false))) {
+    private void requireSpace(long bytes, Urgency urgency) throws IOException {
+        boolean hasSpace =
+                switch (urgency) {
+                    case LOW -> disk.hasSpaceToReceive(bytes, false);
+                    case MEMORY_FULL -> disk.hasSpaceForSnapshot(bytes);
+                    case ENTRY_WAITS -> disk.hasSpaceAsLastResort(bytes);
+                };
+        if (!hasSpace) {
             throw new IOException("too little space is left on the disk");
         }
     }
@@ -312,7 +359,7 @@ public final class ReplicaSleep implements Residency.Host {
         Optional<Departure> departure =
                 state.read(held -> Optional.ofNullable(held.residency().beginSleep(wanted.database())));
         if (departure.isPresent() && departure.get().stub(wanted.digest()).equals(wanted)) {
-            fileFor(wanted.database(), departure.get(), false).ifPresent(file -> folder.release(file, true));
+            fileFor(wanted.database(), departure.get(), Urgency.LOW).ifPresent(file -> folder.release(file, true));
         }
     }
 
@@ -329,7 +376,7 @@ public final class ReplicaSleep implements Residency.Host {
             return;
         }
         try {
-            requireSpace(bytes, true);
+            requireSpace(bytes, Urgency.MEMORY_FULL);
             Departure departure = loading.residency().beginSleep(database);
             if (departure != null) {
                 folder.write(database, out -> SleepFile.write(departure, BooleanSupplier::getAsBoolean, out))
@@ -432,6 +479,9 @@ public final class ReplicaSleep implements Residency.Host {
     private boolean finishWake(GroupState held, Residency.Loaded loaded) {
         held.useClock().millis(node.millis());
         wokenNanos.put(loaded.stub().database(), clock.nanos());
+        if (holdOffs.containsKey(loaded.stub().database())) {
+            holdOff(loaded.stub().database(), loaded.stub().bytes());
+        }
         if (loaded.stub().firstExpiry() != Long.MAX_VALUE) {
             expiring.put(loaded.stub().database(), new Expiring(loaded.stub().firstExpiry(), clock.nanos()));
         }

@@ -8,12 +8,14 @@ import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.Histogram;
 import io.meridian.store.files.DiskSpace;
+import io.meridian.store.sleep.ReplicaSleep.Urgency;
 import io.meridian.store.state.StateMemory;
 import io.meridian.store.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -102,6 +104,7 @@ public final class SleepScheduler {
     private volatile IntFunction<SleepRule> rules = _ -> SleepRule.NEVER;
     private volatile IntSupplier databaseCount = () -> 0;
     private volatile long failedMillis = -FAILED_MILLIS;
+    private volatile long stalledMillis = -FAILED_MILLIS;
     private volatile long nextReliefMillis;
 
     // The databases that were put to sleep for room although they were in use.
@@ -233,6 +236,21 @@ public final class SleepScheduler {
         return sleepable == 0 || !canWrite() ? 0 : Math.max(0, sleepable - largestSleepableBytes());
     }
 
+    /**
+     * What a database gains when its keys are replaced, because only the largest database that may sleep counts against
+     * the limit. If it may sleep afterwards, it takes that one's place; otherwise the largest other one counts.
+     */
+    long countedBytesFreedBy(ReplicaSleep replica, int database, boolean maySleep) {
+        long other = maySleep
+                ? 0
+                : leastRecentlyUsed().stream()
+                        .filter(victim -> !victim.replica.equals(replica) || victim.database.database() != database)
+                        .mapToLong(victim -> victim.database.bytes())
+                        .max()
+                        .orElse(0);
+        return Math.max(0, largestSleepableBytes() - other);
+    }
+
     private long largestSleepableBytes() {
         long largest = 0;
         for (ReplicaSleep replica : replicas) {
@@ -247,7 +265,7 @@ public final class SleepScheduler {
         return inUse == 0 || !canWrite() ? 0 : Math.max(0, inUse - largestSleepableBytes()) + limit() / MARGIN_DIVISOR;
     }
 
-    private boolean canWrite() {
+    boolean canWrite() {
         return millis() - failedMillis >= FAILED_MILLIS;
     }
 
@@ -356,11 +374,17 @@ public final class SleepScheduler {
         while (true) {
             makingRoom.lock();
             try {
-                boolean hasFailed = sleepUntilRoomFor(bytes);
+                boolean hasFailed = sleepUntilRoomFor(bytes, Urgency.MEMORY_FULL);
+                if (isRequired && hasFailed && !fitsHeap(bytes)) {
+                    hasFailed = sleepUntilRoomFor(bytes, Urgency.ENTRY_WAITS);
+                    if (hasFailed && !fitsHeap(bytes) && !canWrite()) {
+                        stalledMillis = millis();
+                    }
+                }
                 boolean fits = !exceedsLimit(bytes);
                 boolean isAlone = reservedBytes.get() == 0;
-                boolean fitsHeap = residentBytes() + reservedBytes.get() + bytes <= heapLimit();
-                if (fits || (fitsHeap && (isAlone || isRequired))) {
+
+                if (fits || (fitsHeap(bytes) && (isAlone || isRequired))) {
                     reservedBytes.addAndGet(bytes);
                     return true;
                 }
@@ -376,12 +400,24 @@ public final class SleepScheduler {
         }
     }
 
+    private boolean fitsHeap(long bytes) {
+        return residentBytes() + reservedBytes.get() + bytes <= heapLimit();
+    }
+
+    /** Why a replica has stopped applying its log; empty if none has. */
+    public Optional<String> stallReason() {
+        return millis() - stalledMillis < FAILED_MILLIS
+                ? Optional.of(
+                        "a replica waits for disk space to put databases to sleep, because its log needs their memory")
+                : Optional.empty();
+    }
+
     void release(long bytes) {
         reservedBytes.addAndGet(-bytes);
     }
 
     /** Returns whether a database stayed awake although it may sleep. */
-    private boolean sleepUntilRoomFor(long bytes) {
+    private boolean sleepUntilRoomFor(long bytes, Urgency urgency) {
         if (!exceedsLimit(bytes)) {
             return false;
         }
@@ -392,11 +428,12 @@ public final class SleepScheduler {
         }
         boolean hasFailed = false;
         for (Victim victim : victims) {
-            if (!exceedsLimit(bytes)) {
+            // The last of the disk is used only for as much room as the entry needs.
+            if (urgency == Urgency.ENTRY_WAITS ? fitsHeap(bytes) : !exceedsLimit(bytes)) {
                 return false;
             }
             int database = victim.database.database();
-            if (!victim.replica.sleepForRoom(database)) {
+            if (!victim.replica.sleepForRoom(database, urgency)) {
                 hasFailed = true;
             } else if (isInUse(victim)) {
                 displaced.put(new Part(victim.replica, database), victim);

@@ -125,12 +125,17 @@ final class RestoreAttempt {
             throw JobException.permanent(
                     "the backup needs " + bytes + " bytes of memory, and the database's limit is " + limit);
         }
-        // The memory of a database that may sleep counts as free already.
-        long freed = main.sleep().sleepBytesMax(database) >= main.moveSource().memoryBytes(database)
-                ? 0
-                : main.moveSource().memoryBytes(database);
+        long freed = main.sleep().bytesFreedByReplacing(database, bytes);
         if (bytes - freed > Math.max(0, main.moveSource().freeBytes())) {
             throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
+        }
+        // The keys are written twice: to the log, and to the snapshot that replaces it.
+        long diskBytes = 2
+                * backup.getPartsList().stream()
+                        .mapToLong(BackupPartRecord::getBytes)
+                        .sum();
+        if (!context.store().hasDiskSpaceFor(diskBytes)) {
+            throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }
         backup.getPartsList().forEach(part -> context.storage().read(backup, part, (_, _) -> {}));
     }
