@@ -13,6 +13,7 @@ import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.proto.ClientsRequest;
+import io.meridian.proto.GroupOperationRequest;
 import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.UsageRequest;
@@ -43,6 +44,8 @@ public final class NodeRequests implements NodeCalls.Handler {
     private final NodeCalls calls;
     // Null while the node starts.
     private volatile @Nullable Function<UsageRequest, Reply> usageHandler;
+
+    private volatile @Nullable Function<GroupOperationRequest, Reply> groupOperationHandler;
 
     /** @param processId unique across nodes and restarts, and not 0 */
     NodeRequests(
@@ -75,11 +78,19 @@ public final class NodeRequests implements NodeCalls.Handler {
         usageHandler = handler;
     }
 
+    /** Sets the function that runs other nodes' admin operations on local replicas, on a background thread. */
+    public void onGroupOperation(Function<GroupOperationRequest, Reply> handler) {
+        groupOperationHandler = handler;
+    }
+
+    /** Sends a request to one other node. The call ends within the timeout. */
+    public CompletableFuture<Reply> ask(String node, NodeRequest request, long timeoutMillis) {
+        return context.environment().orTimeout(calls.call(node, request), timeoutMillis);
+    }
+
     /** Sends a request to all other nodes. Each call ends within the timeout. */
     public Broadcast<Reply> askOthers(NodeRequest request, long timeoutMillis) {
-        return Broadcast.send(
-                context.otherNodes(),
-                node -> context.environment().orTimeout(calls.call(node, request), timeoutMillis));
+        return Broadcast.send(context.otherNodes(), node -> ask(node, request, timeoutMillis));
     }
 
     @Override
@@ -104,15 +115,16 @@ public final class NodeRequests implements NodeCalls.Handler {
                 }
                 yield CompletableFuture.completedFuture(Reply.OK);
             }
-            case USAGE -> {
-                Function<UsageRequest, Reply> handler = usageHandler;
-                yield handler == null
-                        ? CompletableFuture.completedFuture(Reply.NIL)
-                        : CompletableFuture.supplyAsync(
-                                () -> handler.apply(request.getUsage()), context.environment()::runInBackground);
-            }
+            case USAGE -> inBackground(usageHandler, request.getUsage());
+            case GROUP_OPERATION -> inBackground(groupOperationHandler, request.getGroupOperation());
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of node request");
         };
+    }
+
+    private <T> CompletableFuture<Reply> inBackground(@Nullable Function<T, Reply> handler, T request) {
+        return handler == null
+                ? CompletableFuture.completedFuture(Reply.NIL)
+                : CompletableFuture.supplyAsync(() -> handler.apply(request), context.environment()::runInBackground);
     }
 
     private CompletableFuture<Reply> run(ClientsRequest request) {

@@ -6,7 +6,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.common.MetricRegistry;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.Finding;
-import io.meridian.control.operation.LocalReplicasOperation;
+import io.meridian.control.operation.GroupOperationRouter;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
@@ -89,6 +89,7 @@ public final class Backups implements AutoCloseable {
             Supplier<Topology> topology,
             MetricRegistry meters,
             OperationRegistry operations,
+            GroupOperationRouter groups,
             Doctor doctor) {
         if (settings.isEmpty()) {
             operations.add("backup", Operation.Role.OPERATE, _ -> Outcome.refused(Targets.NOT_CONFIGURED));
@@ -99,8 +100,7 @@ public final class Backups implements AutoCloseable {
         operations.add(
                 "backup",
                 Operation.Role.OPERATE,
-                new LocalReplicasOperation(
-                        new BackupOperation(store, backups::of, backups.backupThread), config.node(), topology));
+                groups.forAllGroups("backup", new BackupOperation(store, backups::of, backups.backupThread)));
         operations.add("backups", Operation.Role.READ, new BackupListing(backups.target, config.cluster()));
         doctor.check("backups", backups::findings);
         StorageMarkers marks = new StorageMarkers(

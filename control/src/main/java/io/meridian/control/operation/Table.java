@@ -31,6 +31,22 @@ public final class Table {
         rows.add(List.of(cells));
     }
 
+    List<String> columns() {
+        return columns;
+    }
+
+    List<List<Object>> rows() {
+        return rows;
+    }
+
+    /** A table with the rows of this one and then those of another, which has the same columns. */
+    Table followedBy(Table other) {
+        Table both = new Table(columns.toArray(String[]::new));
+        both.rows.addAll(rows);
+        both.rows.addAll(other.rows);
+        return both;
+    }
+
     /** A header line, then one line per row. */
     public String text() {
         List<List<String>> lines = new ArrayList<>();

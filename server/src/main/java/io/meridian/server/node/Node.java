@@ -13,7 +13,7 @@ import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.Verifications;
 import io.meridian.control.migration.Exports;
 import io.meridian.control.move.RecoveryOperations;
-import io.meridian.control.operation.LocalReplicasOperation;
+import io.meridian.control.operation.GroupOperationRouter;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Operators;
@@ -346,10 +346,10 @@ public final class Node implements AutoCloseable {
                 new SleepOperations(serving.store(), serving.router().catalog());
         sleep.addTo(operations);
         doctor.check("sleeping databases", sleep::findings);
-        operations.add(
-                "verify",
-                Operation.Role.OPERATE,
-                new LocalReplicasOperation(verifications, config.node(), serving::topology));
+        doctor.check("disk space for sleep", sleep::stalls);
+        health.addReadinessCheck("sleep", serving.store().sleep()::stallReason);
+        GroupOperationRouter groups = new GroupOperationRouter(config.node(), serving::topology, serving.router());
+        operations.add("verify", Operation.Role.OPERATE, groups.forAllGroups("verify", verifications));
         started(
                 "backups",
                 Backups.start(
@@ -359,6 +359,7 @@ public final class Node implements AutoCloseable {
                         serving::topology,
                         meters,
                         operations,
+                        groups,
                         doctor));
         started(
                 "exports",

@@ -115,6 +115,17 @@ final class SleepOperations {
                 + store.sleep().sleepingBytes() + " bytes); " + store.sleep().residentBytes() + " bytes are resident";
     }
 
+    List<Finding> stalls() {
+        return store.sleep().stallReason().stream()
+                .map(
+                        reason -> new Finding(
+                                Finding.Severity.CRITICAL,
+                                "sleep-needs-disk",
+                                reason,
+                                "Delete other programs' files or enlarge the volume, and it continues. Or restart the node with a larger heap."))
+                .toList();
+    }
+
     List<Finding> findings() {
         long damaged = store.sleep().damagedCount();
         if (damaged == 0) {

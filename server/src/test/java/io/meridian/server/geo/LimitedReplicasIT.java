@@ -64,10 +64,10 @@ final class LimitedReplicasIT {
             readsAndTransactionsWork(cluster, withoutReplica, home);
             listenersMissNothing(cluster, withoutReplica, home);
             usersAreKnown(cluster, withoutReplica, home);
-            assertThat(operator.post(withoutReplica, "verify?run=1&dry-run").statusCode())
-                    .isEqualTo(424);
-            assertThat(operator.refusal(withoutReplica, "verify?run=1&group=us/0"))
-                    .contains("ask one of us-1, us-2, " + upstream);
+            assertThat(operator.runUntilDone(withoutReplica, "verify?run=1&dry-run"))
+                    .contains("would do that for group us/0");
+            assertThat(operator.runUntilDone(withoutReplica, "verify?run=1&group=us/0"))
+                    .contains("us-1", "us-2", upstream);
             assertThat(operator.runUntilDone(withoutReplica, "doctor")).doesNotContain("replica-missing");
 
             // The node finds an upstream after a restart too, and the region keeps serving reads without the home
