@@ -75,7 +75,8 @@ public final class ManagementApi {
                 config.plans(),
                 new RegionNames(config.regions().aliases(), node.topology()),
                 node.signingKeys().isPresent());
-        DatabaseChanges changes = new DatabaseChanges(databases, lookup, options, directory, node.locations());
+        DatabaseChanges changes =
+                new DatabaseChanges(databases, lookup, options, directory, node.locations(), node.states());
         DatabaseViews views = new DatabaseViews(
                 databases,
                 accounts,

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,16 +70,19 @@ final class Creations {
         return Objects.requireNonNull(allocator);
     }
 
-    /** See {@link ManagedDatabases#create(DatabaseRecord, String, BiConsumer)}. */
+    /** See {@link ManagedDatabases#create(DatabaseRecord, String, Consumer, BiConsumer)}. */
     ManagedDatabases.Issued create(
-            DatabaseRecord wanted, String requestId, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
+            DatabaseRecord wanted,
+            String requestId,
+            Consumer<DatabaseRecord> beforeGroup,
+            BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord draft = draftOf(wanted, requestId);
         groups.requireLevel(groups.metadataGroup());
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             store.sync();
             // Checked before a group is allocated, which may create one, and again when the record is written.
             ManagedDatabases.Issued begun =
-                    repetitionOf(store.newBatch(), draft).orElseGet(() -> begin(draft, alsoDo));
+                    repetitionOf(store.newBatch(), draft).orElseGet(() -> begin(draft, beforeGroup, alsoDo));
             Optional<DatabaseRecord> active = complete(begun.record());
             if (active.isPresent()) {
                 boolean isRotated =
@@ -100,7 +104,7 @@ final class Creations {
                 .setId(0)
                 .setName("draft")
                 .setFirstGroup(groups.metadataGroup())
-                .setRequestId(requestId)
+                .setRequestId(CreateRequests.digestOf(wanted, requestId))
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION - 1)
                 .setState(State.CREATING)
                 .clearRelocation()
@@ -120,19 +124,23 @@ final class Creations {
      * The database that an earlier attempt of this request made. Throws if another has its label, or there is no room.
      */
     private Optional<ManagedDatabases.Issued> repetitionOf(RecordBatch batch, DatabaseRecord draft) {
-        Optional<DatabaseRecord> holder =
-                DatabaseRecords.holderOfLabel(batch, draft).flatMap(id -> DatabaseRecords.read(batch, id));
-        if (holder.isEmpty()
-                && records.size() >= databasesMax
-                && records.countUndeleted(Long.MAX_VALUE) >= databasesMax) {
-            throw limitReached();
+        Optional<DatabaseRecord> earlier = CreateRequests.find(batch, draft.getRequestId());
+        if (earlier.isPresent()) {
+            if (!earlier.get().getOwner().equals(draft.getOwner())) {
+                throw Kind.CONFLICT.error("this request has already created a database, which now has another owner");
+            }
+            return earlier.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
         }
-        if (holder.isPresent()
-                && (draft.getRequestId().isEmpty()
-                        || !draft.getRequestId().equals(holder.get().getRequestId()))) {
+        if (CreateRequests.isDeleted(batch, draft.getRequestId(), System.currentTimeMillis())) {
+            throw Kind.CONFLICT.error("this request has already created a database, which has since been deleted");
+        }
+        if (DatabaseRecords.holderOfLabel(batch, draft).isPresent()) {
             throw DatabaseRecords.labelTaken(draft);
         }
-        return holder.map(record -> new ManagedDatabases.Issued(record, tokens.recover(record)));
+        if (records.size() >= databasesMax && records.countUndeleted(Long.MAX_VALUE) >= databasesMax) {
+            throw limitReached();
+        }
+        return Optional.empty();
     }
 
     private ControlException limitReached() {
@@ -151,9 +159,13 @@ final class Creations {
         return records.size() > databasesMax && records.countUndeleted(records.storedRevision(id)) > databasesMax;
     }
 
-    private ManagedDatabases.Issued begin(DatabaseRecord draft, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
+    private ManagedDatabases.Issued begin(
+            DatabaseRecord draft,
+            Consumer<DatabaseRecord> beforeGroup,
+            BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         DatabaseRecord.Builder record =
                 draft.toBuilder().setUuid(UUID.randomUUID().toString());
+        beforeGroup.accept(record.build());
         String group = allocator().allocate(record.build()).toString();
         groups.requireLevel(group);
         do {

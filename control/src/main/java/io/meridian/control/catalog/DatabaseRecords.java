@@ -248,6 +248,7 @@ public final class DatabaseRecords {
                 throw labelTaken(record);
             }
         }
+        CreateRequests.follow(batch, before, record, System.currentTimeMillis());
         batch.put(RECORD + id, record.toByteString());
     }
 

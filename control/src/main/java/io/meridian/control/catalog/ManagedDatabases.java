@@ -7,6 +7,8 @@ import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.Revocation;
+import io.meridian.control.records.StoredRecord;
+import io.meridian.control.records.Timeline;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.Catalog;
@@ -100,9 +102,9 @@ public final class ManagedDatabases {
         repairs.beforeDrop(hook);
     }
 
-    /** See {@link #create(DatabaseRecord, String, BiConsumer)}. */
+    /** See {@link #create(DatabaseRecord, String, Consumer, BiConsumer)}. */
     public Issued create(DatabaseRecord draft, String requestId) {
-        return create(draft, requestId, (_, _) -> {});
+        return create(draft, requestId, _ -> {}, (_, _) -> {});
     }
 
     /**
@@ -111,10 +113,16 @@ public final class ManagedDatabases {
      * @param draft needs a label, an owner and a home region. Its id, UUID, name, state, first group and users are
      *     ignored
      * @param requestId a repeated request with this id, owner and label returns the same database; empty for none
+     * @param beforeGroup gets the draft with its UUID before a group is found or added for it, which a repeated request
+     *     skips; may throw to refuse
      * @param alsoDo checks or changes other records in the transaction that first writes this one; may throw to refuse
      */
-    public Issued create(DatabaseRecord draft, String requestId, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
-        return creations.create(draft, requestId, alsoDo);
+    public Issued create(
+            DatabaseRecord draft,
+            String requestId,
+            Consumer<DatabaseRecord> beforeGroup,
+            BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
+        return creations.create(draft, requestId, beforeGroup, alsoDo);
     }
 
     /** The configured databases that have not been adopted, without an owner and at revision 0. Does not block. */
@@ -206,15 +214,16 @@ public final class ManagedDatabases {
      * clients. Users that ACL SETUSER has created are not affected. Returns once the rotation is safe from the loss
      * of a region.
      *
-     * @param alsoDo checks or changes other records in the same transaction
+     * @param alsoDo checks or changes other records in the same transaction. If the outcome is unknown, the tokens of
+     *     its last run are the ones that may be in effect
      */
-    public Issued rotateTokens(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
+    public Issued rotateTokens(String uuid, BiConsumer<Issued, RecordBatch> alsoDo) {
         Map<String, ControlException> down = new HashMap<>();
         int id = beginChange(uuid, down);
         RecordStore.Revoked<Issued> revoked = store.beginRevocation(batch -> {
             DatabaseRecord.Builder record = readActive(batch, id, uuid).toBuilder();
             DatabaseTokens issued = tokens.issue(record);
-            alsoDo.accept(record.build(), batch);
+            alsoDo.accept(new Issued(record.build(), issued), batch);
             // A full disk must not keep a leaked token valid.
             batch.markAsRelease();
             return new Issued(writeNext(batch, record), issued);
@@ -277,9 +286,30 @@ public final class ManagedDatabases {
      */
     public void delete(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
         store.sync();
+        if (records.find(uuid).isEmpty() && findConfigured(uuid).isEmpty()) {
+            requireAllRecords();
+        }
         store.revoke(
                 () -> deleteAfterSync(uuid, alsoDo),
                 failed -> failed instanceof ControlException refused && refused.kind() == Kind.NOT_FOUND);
+    }
+
+    /**
+     * Throws unless a database without a record certainly does not exist. After a failover or restore of the metadata
+     * group, a group that has not been compared yet may have one whose record was lost. The caller has just synced.
+     */
+    public void requireAllRecords() {
+        Timeline timeline = store.timeline();
+        Optional<StoredRecord> marker = store.get(Reconciler.RECONCILED);
+        if (marker.isEmpty() && (timeline.epoch() == 0 || !groups.hasLevel(groups.metadataGroup()))) {
+            return;
+        }
+        if (!marker.map(StoredRecord::value).equals(Optional.of(timeline.encoded()))) {
+            throw Kind.UNAVAILABLE.error(
+                    "no such database is known, but a group that has been unreachable since a failover or restore may have it: repeat the request when all groups are back");
+        }
+        // The node's copy may be in the middle of the update that brought the marker.
+        store.sync();
     }
 
     private void deleteAfterSync(String uuid, BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {

@@ -157,7 +157,7 @@ public final class Reconciler implements AutoCloseable {
                     });
             compared.keySet().removeIf(group -> !groups.exists(group));
             settleDue(tenure, down);
-            if (isMarkerDue && tenure.isHeld() && uncompared().isEmpty()) {
+            if (isMarkerDue && tenure.isHeld() && uncompared().isEmpty() && !lacksRecords()) {
                 markReconciled();
             }
         } catch (ControlException failed) {
@@ -252,6 +252,11 @@ public final class Reconciler implements AutoCloseable {
             long dueNanos = System.nanoTime() + BACKOFF.delayNanos(check.failures(), 0);
             pending.replace(id, check, new PendingCheck(check.holders(), dueNanos, check.failures() + 1, problem));
         }
+    }
+
+    /** Whether a group has a database whose record has yet to be rebuilt. */
+    private boolean lacksRecords() {
+        return pending.keySet().stream().anyMatch(id -> records.find(id).isEmpty() && !records.isGone(id));
     }
 
     /** Tells the nodes that the records are complete again; see {@link CatalogFollower}. */

@@ -65,6 +65,13 @@ public final class Locations {
         return new Location(group.home().name(), readRegions, group.isDedicated(), stateOf(record, group, now));
     }
 
+    /** How many groups are dedicated to a database, which need not exist. */
+    public long countGroupsDedicatedTo(String uuid) {
+        return topology.get().groups().stream()
+                .filter(group -> group.tenancy().getDedicatedTo().equals(uuid))
+                .count();
+    }
+
     private String stateOf(DatabaseRecord record, Group group, Topology now) {
         if (now.move().filter(move -> move.getDatabase() == record.getId()).isPresent()) {
             return "moving";

@@ -9,6 +9,7 @@ import io.meridian.management.audit.AuditAction;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Account;
 import io.meridian.management.identity.ApiKeys;
+import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.identity.OwnerVersions;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.TeamRole;
@@ -21,7 +22,9 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and deletes teams, and changes their members. */
@@ -29,6 +32,7 @@ public final class TeamEndpoints {
     private final Directory directory;
     private final DatabaseRecords databases;
     private final AuditTrail trail;
+    private final FailedLogins guesses = new FailedLogins(System::nanoTime);
 
     record CreateTeam(
             String teamName,
@@ -45,7 +49,10 @@ public final class TeamEndpoints {
 
     record AddMember(
             String teamId,
-            @Doc("An account's name or e-mail address.") String memberEmail,
+
+            @Doc("An account's e-mail address, or its name if it has none.")
+            String memberEmail,
+
             @Doc("admin, dev or finance.") String memberRole) {}
 
     record RemoveMember(String teamId, String memberEmail) {}
@@ -158,8 +165,7 @@ public final class TeamEndpoints {
         return directory.store().compute(batch -> {
             Directory.Membership found = directory.membership(call, batch, body.teamId());
             requireManager(found);
-            TeamMemberRecord member =
-                    member(directory.account(body.memberEmail()).name(), role);
+            TeamMemberRecord member = member(accountToAdd(call, found.team(), body.memberEmail()), role);
             List<TeamMemberRecord> others = without(found.team(), member.getAccount());
             if (others.size() == found.team().getMembersCount()) {
                 Directory.requireRoom(others.size(), directory.limits().members(), "members", "members");
@@ -182,6 +188,34 @@ public final class TeamEndpoints {
                     member.getAccount() + " as " + role.word());
             return viewOf(found.team(), member);
         });
+    }
+
+    /**
+     * Adding an account reveals its e-mail address, and that it exists. So the caller must know the address already,
+     * and may guess only slowly.
+     */
+    private String accountToAdd(ApiCall call, TeamRecord team, String named) {
+        if (call.principal().isOperator()) {
+            return directory.account(named).name();
+        }
+        Optional<Account> found = directory.accounts().find(named);
+        if (found.filter(account -> team.getMembersList().stream()
+                        .anyMatch(member -> member.getAccount().equals(account.name())))
+                .isPresent()) {
+            return found.get().name();
+        }
+        String caller = call.principal().name();
+        long waitNanos = guesses.waitNanos(caller);
+        if (waitNanos > 0) {
+            throw ApiErrors.tooManyRequests(
+                    "too many unknown accounts were named", TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1);
+        }
+        if (found.filter(account -> account.displayName().equalsIgnoreCase(named))
+                .isEmpty()) {
+            guesses.add(caller);
+            throw ApiErrors.notFound("there is no such account: give its e-mail address, or its name if it has none");
+        }
+        return found.get().name();
     }
 
     private void removeMember(ApiCall call, RemoveMember body) {

@@ -30,6 +30,8 @@ public final class ApiCall {
 
     // Confined to the handler's thread.
     private final Map<String, String> responseHeaders = new LinkedHashMap<>();
+    private final Map<String, String> unknownOutcomeFields = new LinkedHashMap<>();
+
     private String subject = "";
 
     ApiCall(Request request, Principal principal, boolean isCurrent, RecordStore store, AuditTrail trail) {
@@ -78,6 +80,15 @@ public final class ApiCall {
     /** Adds a header to a successful response. */
     public void responseHeader(String name, String value) {
         responseHeaders.put(name, value);
+    }
+
+    /** Adds a field to the body of status 504. Unlike the error's message it reaches no log, so it may be a secret. */
+    public void unknownOutcomeField(String name, String value) {
+        unknownOutcomeFields.put(name, value);
+    }
+
+    Map<String, String> unknownOutcomeFields() {
+        return unknownOutcomeFields;
     }
 
     Map<String, String> responseHeaders() {

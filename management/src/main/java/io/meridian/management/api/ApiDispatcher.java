@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.records.RecordStore;
 import io.meridian.http.ErrorFormat;
@@ -117,10 +119,22 @@ public final class ApiDispatcher {
             return response.withHeaders(HEADERS).withHeaders(call.responseHeaders());
         } catch (RuntimeException failure) {
             Response error =
-                    ERRORS.render(failure instanceof ControlException refused ? ApiErrors.of(refused) : failure);
+                    render(failure instanceof ControlException refused ? ApiErrors.of(refused) : failure, call);
             record(endpoint, presumed, request, call, error.status());
             return error;
         }
+    }
+
+    private static Response render(RuntimeException failure, @Nullable ApiCall call) {
+        Response plain = ERRORS.render(failure);
+        if (call == null
+                || call.unknownOutcomeFields().isEmpty()
+                || !plain.status().equals(HttpResponseStatus.GATEWAY_TIMEOUT)) {
+            return plain;
+        }
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("error", failure.getMessage());
+        call.unknownOutcomeFields().forEach(body::put);
+        return Response.of(plain.status(), Response.JSON, body.toString()).withHeaders(HEADERS);
     }
 
     private boolean sync(Endpoint endpoint) {

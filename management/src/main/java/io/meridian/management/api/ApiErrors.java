@@ -42,7 +42,7 @@ public final class ApiErrors {
         return new HttpException(HttpResponseStatus.GATEWAY_TIMEOUT, "unknown outcome: " + message);
     }
 
-    static HttpException tooManyRequests(String message, long retrySeconds) {
+    public static HttpException tooManyRequests(String message, long retrySeconds) {
         return new HttpException(
                 HttpResponseStatus.TOO_MANY_REQUESTS, message, Map.of("Retry-After", Long.toString(retrySeconds)));
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how often each client may present a wrong key. An IPv6 client is its /64 network. Thread-safe.
+ * Limits how often each client may present a wrong key or name. An IPv6 client is its /64 network. Thread-safe.
  *
  * <p>A full table forgets the client that failed longest ago, so that it blocks no new client.
  */
@@ -41,13 +41,21 @@ public final class FailedLogins {
     }
 
     /** How long a client must wait before its next attempt; 0 if it need not. */
-    public synchronized long waitNanos(InetSocketAddress address) {
-        Long arrival = arrivals.get(clientOf(address));
+    public long waitNanos(InetSocketAddress address) {
+        return waitNanos(clientOf(address));
+    }
+
+    /** The same for a client that is identified otherwise. */
+    public synchronized long waitNanos(String client) {
+        Long arrival = arrivals.get(client);
         return arrival == null ? 0 : LIMITER.waitNanos(arrival, nanos.getAsLong());
     }
 
-    public synchronized void add(InetSocketAddress address) {
-        String client = clientOf(address);
+    public void add(InetSocketAddress address) {
+        add(clientOf(address));
+    }
+
+    public synchronized void add(String client) {
         long now = nanos.getAsLong();
         long arrival = LIMITER.charge(arrivals.getOrDefault(client, now), now, INTERVAL_NANOS);
         arrivals.putLast(client, LIMITER.capped(arrival, now));

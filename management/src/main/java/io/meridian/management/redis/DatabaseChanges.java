@@ -4,6 +4,7 @@ package io.meridian.management.redis;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.placement.Locations;
 import io.meridian.control.records.RecordBatch;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.management.account.Directory;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
@@ -14,6 +15,8 @@ import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Teams;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.PlacementRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,19 +29,32 @@ public final class DatabaseChanges {
     /** Further below the limit than this, an owner's creations run in parallel: too few are in flight to exceed it. */
     private static final int PARALLEL_MARGIN = 256;
 
+    /** Stands for a database that has no id yet. */
+    private static final DatabaseRecord ANY_CREATED =
+            DatabaseRecord.newBuilder().setId(OpenDatabases.SYSTEM_ID + 1).build();
+
     private final ManagedDatabases databases;
     private final DatabaseLookup lookup;
     private final DatabaseOptions options;
     private final Directory directory;
     private final Locations locations;
+    private final DatabaseStates states;
+    private final GroupClaims claims;
 
     public DatabaseChanges(
             ManagedDatabases databases,
             DatabaseLookup lookup,
             DatabaseOptions options,
             Directory directory,
-            Locations locations) {
+            Locations locations,
+            DatabaseStates states) {
         this.locations = locations;
+        this.states = states;
+        this.claims = new GroupClaims(
+                directory.store(),
+                databases.records(),
+                locations,
+                directory.limits().dedicated());
         this.databases = databases;
         this.lookup = lookup;
         this.options = options;
@@ -47,15 +63,30 @@ public final class DatabaseChanges {
 
     ManagedDatabases.Issued create(ApiCall call, String requestId, Consumer<DatabaseEdit> settings) {
         DatabaseEdit edit = new DatabaseEdit(
-                DatabaseRecord.getDefaultInstance(), PlacementRecord.getDefaultInstance(), call.principal(), options);
+                DatabaseRecord.getDefaultInstance(),
+                PlacementRecord.getDefaultInstance(),
+                states.defaultLimits(ANY_CREATED),
+                call.principal(),
+                options);
         settings.accept(edit);
-        DatabaseRecord draft = edit.draft();
-        // Checked before the transaction too, because a group may be created for the database first.
-        requireRoom(call, draft, true, draft.getPlacement().getDedicated());
-        return databases.create(draft, requestId, (record, batch) -> {
-            admit(call, batch, record, true, record.getPlacement().getDedicated());
-            call.audit(batch, record.getOwner(), AuditAction.CREATE_DATABASE, record.getUuid(), record.getLabel());
-        });
+        String account = call.principal().name();
+        List<String> claimed = new ArrayList<>();
+        Consumer<DatabaseRecord> beforeGroup = draft -> {
+            // Checked before the transaction too, because a group may be added for the database first.
+            requireRoom(call, draft, true, draft.getPlacement().getDedicated());
+            if (draft.getPlacement().getDedicated() && !call.principal().isOperator()) {
+                claims.begin(account, draft.getUuid());
+                claimed.add(draft.getUuid());
+            }
+        };
+        try {
+            return databases.create(edit.draft(), requestId, beforeGroup, (record, batch) -> {
+                admit(call, batch, record, true, record.getPlacement().getDedicated());
+                call.audit(batch, record.getOwner(), AuditAction.CREATE_DATABASE, record.getUuid(), record.getLabel());
+            });
+        } finally {
+            claimed.forEach(uuid -> claims.settle(account, uuid));
+        }
     }
 
     DatabaseRecord update(ApiCall call, String id, Consumer<DatabaseEdit> changes) {
@@ -70,7 +101,11 @@ public final class DatabaseChanges {
                 before -> {
                     requireOwner(call, before);
                     DatabaseEdit edit = new DatabaseEdit(
-                            before, Placements.promised(before, locations.of(before)), call.principal(), options);
+                            before,
+                            Placements.promised(before, locations.of(before)),
+                            states.defaultLimits(before),
+                            call.principal(),
+                            options);
                     changes.accept(edit);
                     DatabaseRecord after = edit.result(locations);
                     rest.set(check.andThen(batch -> completeUpdate(call, batch, before, after, edit.summary())));
@@ -90,6 +125,11 @@ public final class DatabaseChanges {
         if (isMove || addsDedicated) {
             admit(call, batch, after, isMove, addsDedicated);
         }
+        if (after.getPlacement().getDedicated()
+                && !before.getPlacement().getDedicated()
+                && !call.principal().isOperator()) {
+            claims.add(batch, call.principal().name(), after.getUuid());
+        }
         AuditAction action = isMove ? AuditAction.MOVE_DATABASE : AuditAction.UPDATE_DATABASE;
         String detail = after.getLabel() + ": " + summary;
         Stream.of(before.getOwner(), after.getOwner())
@@ -98,13 +138,27 @@ public final class DatabaseChanges {
     }
 
     ManagedDatabases.Issued rotateTokens(ApiCall call, String id) {
-        return databases.rotateTokens(lookup.requireManaged(call, id).getUuid(), (record, batch) -> {
+        return databases.rotateTokens(lookup.requireManaged(call, id).getUuid(), (issued, batch) -> {
+            DatabaseRecord record = issued.record();
             requireOwner(call, record);
+            // The old tokens may no longer work, and a node without a token key cannot show these again.
+            issued.tokens().standard().ifPresent(token -> call.unknownOutcomeField("rest_token", token));
+            issued.tokens().readOnly().ifPresent(token -> call.unknownOutcomeField("read_only_rest_token", token));
             call.audit(batch, record.getOwner(), AuditAction.RESET_PASSWORD, record.getUuid(), record.getLabel());
         });
     }
 
     void delete(ApiCall call, String id) {
+        // A 404 confirms a deletion. Another owner's database must get the same answer as an unknown one.
+        if (databases
+                        .records()
+                        .find(id)
+                        .filter(record -> call.principal().sees(record.getOwner()))
+                        .isEmpty()
+                && lookup.configured(call).noneMatch(record -> record.getUuid().equals(id))) {
+            databases.requireAllRecords();
+        }
+
         // A request that is repeated after an unknown outcome finishes the deletion.
         boolean isBegun = databases
                 .records()

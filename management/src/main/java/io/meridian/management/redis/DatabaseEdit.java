@@ -29,12 +29,24 @@ final class DatabaseEdit {
     private final DatabaseRecord.Builder record;
     private final PlacementRecord promised;
     private final PlacementRecord.Builder placement;
+    private final LimitsRecord defaults;
     private final Principal caller;
     private final DatabaseOptions options;
     private final Set<String> changed = new LinkedHashSet<>();
 
-    /** @param promised see {@link Placements#promised} */
-    DatabaseEdit(DatabaseRecord before, PlacementRecord promised, Principal caller, DatabaseOptions options) {
+    /**
+     * Starts from a record.
+     *
+     * @param promised see {@link Placements#promised}
+     * @param defaults the limits that apply where neither the record nor its plan has one
+     */
+    DatabaseEdit(
+            DatabaseRecord before,
+            PlacementRecord promised,
+            LimitsRecord defaults,
+            Principal caller,
+            DatabaseOptions options) {
+        this.defaults = defaults;
         this.promised = promised;
         this.placement = promised.toBuilder();
         this.record = before.toBuilder();
@@ -164,15 +176,21 @@ final class DatabaseEdit {
             throw ApiErrors.invalid("'limits." + limit.field() + "' must be " + limit.range());
         }
         // What an operator has granted may be kept or lowered.
-        LimitsRecord ofPlan =
-                options.plans().find(record.getPlan()).map(Plan::limits).orElse(record.getLimits());
-        if (!caller.isOperator() && limit.exceeds(value, ofPlan) && limit.exceeds(value, record.getLimits())) {
+        LimitsRecord ofPlan = withDefaults(
+                options.plans().find(record.getPlan()).map(Plan::limits).orElse(record.getLimits()));
+        if (!caller.isOperator()
+                && limit.exceeds(value, ofPlan)
+                && limit.exceeds(value, withDefaults(record.getLimits()))) {
             Long allowed = limit.of(ofPlan);
             throw ApiErrors.forbidden("'limits." + limit.field() + "' exceeds the " + allowed + " of plan '"
                     + record.getPlan() + "': choose another plan, or ask an operator");
         }
         limit.set(record.getLimitsBuilder(), value);
         changed.add(limit.field() + " " + value);
+    }
+
+    private LimitsRecord withDefaults(LimitsRecord limits) {
+        return defaults.toBuilder().mergeFrom(limits).build();
     }
 
     /** Turning it on keeps a policy that already evicts. */

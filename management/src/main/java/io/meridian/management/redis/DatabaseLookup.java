@@ -61,7 +61,7 @@ public final class DatabaseLookup {
         return Stream.concat(configured(call), managed).toList();
     }
 
-    private Stream<DatabaseRecord> configured(ApiCall call) {
+    Stream<DatabaseRecord> configured(ApiCall call) {
         return call.principal().isOperator() ? databases.listConfigured().stream() : Stream.empty();
     }
 

@@ -4,6 +4,7 @@ package io.meridian.server.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class ApiClient implements AutoCloseable {
     private final boolean isKeyGiven;
     private final HttpClient client;
     private final ObjectMapper mapper = new ObjectMapper();
+    private JsonNode lastError = MissingNode.getInstance();
 
     /** @param isKeyGiven false if the demo's key is tried for lack of another */
     ApiClient(URI base, String authorization, boolean isKeyGiven, Optional<SSLContext> tls) {
@@ -173,7 +175,8 @@ final class ApiClient implements AutoCloseable {
                     case 401, 403 -> ExitCode.CONFIG;
                     default -> ExitCode.UNAVAILABLE;
                 };
-        String message = parse(response.body()).path("error").asText("status " + response.statusCode());
+        lastError = parse(response.body());
+        String message = lastError.path("error").asText("status " + response.statusCode());
         if (message.startsWith("WRONGPASS")) {
             return new StartException(
                     ExitCode.UNAVAILABLE, base + " is a REST port: give a listen.console port with --url");
@@ -182,6 +185,11 @@ final class ApiClient implements AutoCloseable {
             return new StartException(exitCode, KEY_REQUIRED);
         }
         return new StartException(exitCode, Terminal.printable(message));
+    }
+
+    /** The body of the last error response; a missing node if there was none. */
+    JsonNode lastError() {
+        return lastError;
     }
 
     private JsonNode parse(String body) throws StartException {

@@ -166,7 +166,17 @@ public final class DatabaseCommand implements Runnable {
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            return api.send("POST", "/v2/redis/reset-password/" + api.idOf(database), null);
+            try {
+                return api.send("POST", "/v2/redis/reset-password/" + api.idOf(database), null);
+            } catch (StartException failed) {
+                // After an unknown outcome, the old tokens may no longer work.
+                JsonNode token = api.lastError().path("rest_token");
+                if (token.isTextual()) {
+                    out().println("UPSTASH_REDIS_REST_TOKEN=" + Terminal.printable(token.asText()));
+                    out().flush();
+                }
+                throw failed;
+            }
         }
     }
 

@@ -18,6 +18,7 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                 .setMemoryBytes(serving.maxMemory())
                 .setConnections(serving.maxClients())
                 .setRequestBytes(config.limits().requestBytes())
+                .setReplyBytes(config.limits().replyBytes())
                 .setSleepAfterMillis(
                         DatabaseIds.isCreated(record.getId())
                                 ? config.catalog().sleepAfter().toMillis()

@@ -245,7 +245,7 @@ final class CatalogOutageIT {
                 for (int i = 0; i < racers; i++) {
                     DatabaseRecord draft = Tenants.draft("racer-" + i, "us").build();
                     creations.add(threads.submit(() -> databases.create(
-                            draft, "", (_, _) -> checked.awaitAdvance(checked.arriveAndDeregister()))));
+                            draft, "", _ -> {}, (_, _) -> checked.awaitAdvance(checked.arriveAndDeregister()))));
                 }
             }
 

@@ -2,6 +2,7 @@
 package io.meridian.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.ControlException;
@@ -172,6 +173,10 @@ final class CatalogRecoveryIT {
 
             // While the only copies are unreachable, another database takes the label, but must not take the id.
             assertThat(tenants.find("us-1", after.created().uuid())).isEmpty();
+            ManagedDatabasesIT.assertFails(
+                    ControlException.Kind.UNAVAILABLE,
+                    "may have it",
+                    () -> tenants.on("us-1").delete(after.created().uuid()));
             Tenant rival = tenants.create("us-1", "created", "us");
             assertThat(rival.id()).isGreaterThan(after.created().id());
             write(tenants, "us-1", rival);
@@ -185,6 +190,15 @@ final class CatalogRecoveryIT {
                     .extracting(DatabaseRecord::getLabel)
                     .containsExactly("renamed", after.created().name(), "created");
             assertThat(awaitReply(tenants, "eu-1", rival, "GET name")).isEqualTo(rival.name());
+
+            Await.until(
+                    "a deleted database is known not to exist",
+                    () -> catchThrowableOfType(
+                                            ControlException.class,
+                                            () -> tenants.on("us-1")
+                                                    .delete(before.deleted().uuid()))
+                                    .kind()
+                            == ControlException.Kind.NOT_FOUND);
         }
     }
 

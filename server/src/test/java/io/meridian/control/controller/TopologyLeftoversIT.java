@@ -111,7 +111,7 @@ final class TopologyLeftoversIT {
         // The callback runs after the group has been chosen, and before the record is written.
         DatabaseRecord created = new Tenants(cluster)
                 .on("us-1")
-                .create(Placements.draft("later", "us").build(), "", (_, _) -> {
+                .create(Placements.draft("later", "us").build(), "", _ -> {}, (_, _) -> {
                     if (isFirstAttempt.getAndSet(false)) {
                         commit(next -> next.clearGroups()
                                 .addAllGroups(OnDemandEdits.closed(
