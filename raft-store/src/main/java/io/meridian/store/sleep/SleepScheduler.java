@@ -269,7 +269,7 @@ public final class SleepScheduler {
         return millis() - failedMillis >= FAILED_MILLIS;
     }
 
-    /** Records that a database stays awake because its file could not be written; returns whether that is news. */
+    /** Records that a database stays awake because its file could not be written; returns whether to log it. */
     boolean recordFailedWrite() {
         boolean isFirst = millis() - failedMillis >= 12 * FAILED_MILLIS || failedMillis < 0;
         failedMillis = millis();
