@@ -248,6 +248,7 @@ final class Executor {
 
         @Override
         public Reply replay(int number, Args line) {
+            keys.auxiliary().storage().imported(database, keys.wallSecond(at.epochMillis()));
             keys.suspendsExpiry(true);
             try {
                 return replayed(number, line);

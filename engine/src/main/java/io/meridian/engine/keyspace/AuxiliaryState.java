@@ -151,7 +151,7 @@ public final class AuxiliaryState {
         return subscribers;
     }
 
-    StorageLedger storage() {
+    public StorageLedger storage() {
         return storage;
     }
 

@@ -240,7 +240,7 @@ public final class GroupKeys {
     }
 
     /** Converts a group time to seconds of the agreed wall clock. */
-    long wallSecond(long groupMillis) {
+    public long wallSecond(long groupMillis) {
         return Math.floorDiv(groupMillis - aheadMillis, 1_000);
     }
 

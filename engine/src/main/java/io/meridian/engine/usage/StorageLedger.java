@@ -30,7 +30,7 @@ public final class StorageLedger {
     /** An awake database removes its expired keys sooner than this. */
     private static final long REFUND_SECONDS_MIN = 2;
 
-    /** A sleeper is visited after an hour. A key that expired much earlier may have been restored since. */
+    /** A sleeping database's expired keys are removed after an hour. */
     private static final long REFUND_SECONDS_MAX = 2 * 3_600;
 
     private static final int TOUCHED_INITIAL = 16;
@@ -44,6 +44,7 @@ public final class StorageLedger {
     private static final class Account {
         final StorageByDay history;
         // The size of the foreign keys that arrived in the current move, and since when the group may have others.
+        // Outside a move, the time before which nothing is refunded.
         long arrivedBytes;
         long unsettledSecond;
         // The history of the group whose keys are arriving. It counts only once the move succeeds.
@@ -160,7 +161,16 @@ public final class StorageLedger {
     public void removedExpired(int database, long bytes, long expirySecond, long nowSecond) {
         Account account = nowSecond - expirySecond < REFUND_SECONDS_MIN ? null : accounts.get(database);
         if (account != null && ownerships.partial(database) == null) {
-            account.history.refund(bytes, Math.max(expirySecond, nowSecond - REFUND_SECONDS_MAX), nowSecond);
+            long earliestSecond = Math.max(account.unsettledSecond, nowSecond - REFUND_SECONDS_MAX);
+            account.history.refund(bytes, Math.max(expirySecond, earliestSecond), nowSecond);
+        }
+    }
+
+    /** Records that an import or restore stores keys. They may have expired already, and were not counted until now. */
+    public void imported(int database, long nowSecond) {
+        Account account = accounts.get(database);
+        if (account != null && ownerships.partial(database) == null) {
+            account.unsettledSecond = nowSecond;
         }
     }
 

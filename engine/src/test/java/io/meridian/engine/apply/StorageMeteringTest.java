@@ -14,6 +14,7 @@ import io.meridian.engine.database.UsageByDay.Amounts;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.connection.UsageCommands;
+import io.meridian.engine.family.dump.ImportBatch;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -26,6 +27,7 @@ import io.meridian.engine.testing.Golden;
 import io.meridian.engine.usage.GroupUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -358,6 +360,24 @@ class StorageMeteringTest {
         us.apply(us.entries.expire(us.millis(), 10));
 
         assertThat(us.total()).isEqualTo(kept * 4_600 + (size - kept) * 1_000);
+    }
+
+    @Test
+    void aKeyThatIsImportedAfterItsExpiryIsRefundedOnlyFromThen() {
+        long kept = us.run("SET kept v");
+        second += 10_000;
+        ByteWriter lines = new ByteWriter(16);
+        ImportBatch.write(lines, 0, CommandLine.split("SET k v PXAT " + (us.millis() - 5_000_000)));
+        List<Bytes> line = new ArrayList<>(CommandLine.split("MERIDIAN IMPORT 7 0"));
+        line.add(lines.toBytes());
+        us.run("MERIDIAN IMPORT-BEGIN 7 MERGE");
+        assertThat(us.write(Args.of(line))).isEqualTo(Reply.ONE);
+        assertThat(us.run("MERIDIAN IMPORT-END 7")).isGreaterThan(kept);
+
+        second += 10;
+        us.apply(us.entries.expire(us.millis(), 10));
+
+        assertThat(us.total()).isEqualTo(kept * 10_010);
     }
 
     @Test
