@@ -10,6 +10,8 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.proto.Epoch;
+import io.meridian.proto.TermEnd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +136,43 @@ final class SleepFaultsTest {
             cluster.awaitCaughtUp();
             assertThat(cluster.read("far", 1, "GET n")).isEqualTo(bulk("2"));
             assertThat(cluster.read("far", 2, "GET k99")).isEqualTo(bulk(VALUE));
+        }
+    }
+
+    /** It would skip the new epoch's first entries, and keep writes that the failover has lost. */
+    @Test
+    @Tag("long")
+    void aReplicaWhoseRecoveredStateIsAheadOfItsLogStopsAtAFailover() throws Exception {
+        try (SleepingCluster cluster = new SleepingCluster(directory, List.of("a"), List.of("far"), Long.MAX_VALUE)) {
+            cluster.fill(1, 0, 100);
+            cluster.sleepEverywhere(1);
+            Replica far = cluster.nodes.replica("far");
+            SleepingCluster.damage(cluster.fileOf("far", 1));
+            cluster.nodes.cutOutbound("far");
+            cluster.run(1, "INCR n");
+            long needsFile = cluster.nodes.leader().appliedIndex();
+            eventually("the entry waits for the file", () -> far.visibleIndex() >= needsFile);
+            cluster.nodes.cut("far");
+            for (Path outdated : cluster.filesOf("a", 1)) {
+                Files.delete(outdated);
+            }
+            cluster.fill(1, 100, 110);
+            cluster.run(1, "INCR n");
+            long ahead = cluster.nodes.leader().appliedIndex();
+            cluster.nodes.healOutbound("far");
+            eventually("it has recovered to a state beyond its log", () -> far.appliedIndex() >= ahead);
+            cluster.nodes.stop("a");
+
+            cluster.nodes.want(
+                    List.of("far"),
+                    Epoch.newBuilder()
+                            .setNumber(2)
+                            .setSource("far")
+                            .addTerms(TermEnd.newBuilder().setTerm(1).setIndex(needsFile))
+                            .build());
+
+            eventually("the replica stops", far::hasFailed);
+            assertThat(far.status().problem().orElseThrow()).contains("ahead of its log");
         }
     }
 

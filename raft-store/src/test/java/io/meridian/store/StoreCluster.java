@@ -316,6 +316,11 @@ public final class StoreCluster implements AutoCloseable {
     /** Cuts all links to and from the node. */
     void isolate(String name) {
         cut(name);
+        cutOutbound(name);
+    }
+
+    /** Keeps the node from calling others; they can still reach it. */
+    void cutOutbound(String name) {
         PeerAddresses own = bookOf(name);
         own.nodes().forEach(own::remove);
     }
@@ -325,6 +330,11 @@ public final class StoreCluster implements AutoCloseable {
         int port = running(name).server().port();
         ports.put(name, port);
         books.values().forEach(book -> book.put(name, HOST, port));
+        healOutbound(name);
+    }
+
+    /** Lets the node call others again. */
+    void healOutbound(String name) {
         PeerAddresses own = bookOf(name);
         ports.forEach((node, theirs) -> own.put(node, HOST, theirs));
     }

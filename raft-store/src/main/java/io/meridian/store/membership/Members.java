@@ -41,6 +41,7 @@ public final class Members {
     private final StoreContext context;
     private final LocalReplica replica;
     private final RaftMember raft;
+    private final Applier applier;
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
     private final GroupJoin groupJoin;
@@ -63,6 +64,7 @@ public final class Members {
         this.context = context;
         this.replica = replica;
         this.raft = raft;
+        this.applier = applier;
         this.configuration = raft.configuration();
         this.folder = folder;
         // Enough for a process that restarts immediately. More would delay every region that bootstraps before the
@@ -275,7 +277,10 @@ public final class Members {
             return;
         }
         LogId last = raft.lastEntry();
-        if (epoch.getSource().equals(self) && Epochs.reaches(epoch, last)) {
+        if (applier.hasRecoveredBeyond(last.getIndex())) {
+            // The new epoch may reuse those indexes, and the applier would skip its entries as already applied.
+            applier.stop("its state is ahead of its log, and the group was failed over: restart the node");
+        } else if (epoch.getSource().equals(self) && Epochs.reaches(epoch, last)) {
             LOG.warn(
                     "group {} continues from this node's entry {}, without its voters",
                     replica.group(),

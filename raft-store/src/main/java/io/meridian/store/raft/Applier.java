@@ -90,6 +90,8 @@ public final class Applier extends StateMachineAdapter {
     private volatile long replayedIndex;
     private volatile MemoryPauses.@Nullable Account memory;
     private volatile @Nullable SnapshotRecovery recovery;
+    // The index of the last snapshot that the recovery has provided. The log may not have reached it yet.
+    private volatile long recoveredIndex;
     // Entries up to this index are being reapplied after a pause; listeners were notified the first time.
     private volatile long reloadedIndex;
 
@@ -153,6 +155,11 @@ public final class Applier extends StateMachineAdapter {
     public void recoverWith(SnapshotRecovery source) {
         recovery = source;
         sleep.fallBackOn(() -> source.fetch().isPresent());
+    }
+
+    /** Whether the state comes from a peer's snapshot that has entries beyond this index. */
+    public boolean hasRecoveredBeyond(long index) {
+        return Math.min(recoveredIndex, state.appliedIndex()) > index;
     }
 
     /** Drops the state of a paused replica whose Raft node has stopped. The next start reloads it from disk. */
@@ -232,6 +239,7 @@ public final class Applier extends StateMachineAdapter {
             state.release();
             replayedIndex = index;
             resumedIndex = received.index();
+            recoveredIndex = received.index();
             if (install(received.directory(), received.index())) {
                 waiters.effectsDelivered(state.appliedIndex());
             }
