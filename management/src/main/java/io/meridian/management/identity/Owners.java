@@ -24,8 +24,7 @@ public final class Owners {
         Optional<String> team = teamOf(named);
         if (team.isPresent()) {
             store.sync();
-            return new Teams(store)
-                    .find(team.get())
+            return Teams.find(store, team.get())
                     .map(_ -> named)
                     .orElseThrow(() -> Kind.NOT_FOUND.error("there is no such team"));
         }

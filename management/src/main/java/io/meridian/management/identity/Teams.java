@@ -29,6 +29,11 @@ public final class Teams {
     }
 
     public Optional<TeamRecord> find(String id) {
+        return find(store, id);
+    }
+
+    /** For callers without an instance, each of which keeps an index for as long as the store lives. */
+    static Optional<TeamRecord> find(RecordStore store, String id) {
         return store.get(PREFIX + id).map(stored -> parse(stored.value()));
     }
 
