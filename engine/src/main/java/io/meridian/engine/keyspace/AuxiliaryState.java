@@ -82,13 +82,13 @@ public final class AuxiliaryState {
     private final RecordTable records;
     private final OpenDatabases databases;
     private final RestoreLocks restoreLocks = new RestoreLocks();
-    // By database, with no entry for a database that has nothing. The first map is concurrent because functions are
-    // counted without the lock.
+    // By database, with no entry for a database that has nothing. Some maps are concurrent because INFO reads their
+    // sizes without the lock.
     private final Map<Integer, ScriptCache> scripts = new ConcurrentSkipListMap<>();
-    private final TreeMap<Integer, AclUsers> users = new TreeMap<>();
-    private final TreeMap<Integer, IdempotencyTable> idempotencyTables = new TreeMap<>();
+    private final Map<Integer, AclUsers> users = new ConcurrentSkipListMap<>();
+    private final Map<Integer, IdempotencyTable> idempotencyTables = new ConcurrentSkipListMap<>();
     private final TreeMap<Integer, UsageByDay> usages = new TreeMap<>();
-    private final TreeMap<Integer, NonceTable> nonceTables = new TreeMap<>();
+    private final Map<Integer, NonceTable> nonceTables = new ConcurrentSkipListMap<>();
     private MetadataDocument metadata = MetadataDocument.NONE;
     private final TreeMap<Integer, ImportProgress> imports = new TreeMap<>();
     private Map<Integer, AclUsers> frozenUsers = Collections.emptyMap();

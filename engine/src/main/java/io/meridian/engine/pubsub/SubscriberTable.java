@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.pubsub;
 
+import java.util.concurrent.ConcurrentSkipListMap;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -45,8 +46,8 @@ public final class SubscriberTable {
     // entries.
     private long entryIndex;
     private long entryWork;
-    // By database, then by node name. Empty maps are removed.
-    private final NavigableMap<Integer, NavigableMap<String, NodeSubscribers>> databases = new TreeMap<>();
+    // By database, then by node name. Empty maps are removed. Concurrent, since INFO reads sizes without the lock.
+    private final NavigableMap<Integer, NavigableMap<String, NodeSubscribers>> databases = new ConcurrentSkipListMap<>();
 
     /**
      * A node that has reported subscribers for a database.
@@ -136,7 +137,7 @@ public final class SubscriberTable {
     }
 
     private void put(int database, String node, NodeSubscribers reported) {
-        databases.computeIfAbsent(database, _ -> new TreeMap<>()).put(node, reported);
+        databases.computeIfAbsent(database, _ -> new ConcurrentSkipListMap<>()).put(node, reported);
     }
 
     private void remove(int database, String node) {
