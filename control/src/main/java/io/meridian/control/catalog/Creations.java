@@ -6,6 +6,7 @@ import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
+import io.meridian.control.records.Timeline;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.User;
@@ -209,6 +210,7 @@ final class Creations {
                 .setState(State.ACTIVE)
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
                 .build();
+        Timeline timeline = store.timeline();
         GroupRecords.Responses opened;
         Optional<DatabaseRecord> completed;
         try {
@@ -217,6 +219,10 @@ final class Creations {
             }
             opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());
             completed = activateOrWithdraw(active, opened);
+            if (completed.isEmpty() && opened.mayHaveAppliedUnanswered()) {
+                // If a failover loses the withdrawal, the record is rebuilt from the copy that the group may have.
+                store.confirm(timeline);
+            }
         } catch (ControlException failed) {
             throw Kind.UNKNOWN.error("the creation was interrupted, and the cluster will either finish or undo it: "
                     + failed.getMessage());

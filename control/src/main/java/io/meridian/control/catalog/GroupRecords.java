@@ -52,6 +52,11 @@ public final class GroupRecords {
             return failures.isEmpty();
         }
 
+        /** Whether a group that did not answer may have applied the command, or may still. */
+        boolean mayHaveAppliedUnanswered() {
+            return failures.values().stream().anyMatch(failed -> failed.kind() == ControlException.Kind.UNKNOWN);
+        }
+
         boolean isDropped() {
             return statuses.values().stream().anyMatch(DatabaseStatus::isDropped);
         }

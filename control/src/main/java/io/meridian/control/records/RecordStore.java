@@ -217,10 +217,18 @@ public final class RecordStore implements AutoCloseable {
             request.run();
         } catch (RuntimeException failed) {
             if (isNotFound.test(failed) && cache.revision() > 0) {
-                new Revocation(groups, latestEntry(seen)).confirm();
+                confirm(seen);
             }
             throw failed;
         }
+    }
+
+    /**
+     * Waits until every change that the copy has shown in this timeline is safe from the loss of a region, and
+     * otherwise reports an unknown outcome.
+     */
+    public void confirm(Timeline seen) {
+        new Revocation(groups, latestEntry(seen)).confirm();
     }
 
     /** An entry at or after every change that the copy has shown in this timeline. */

@@ -64,6 +64,22 @@ final class RevocationIT {
     }
 
     @Test
+    void aCreationWhoseGroupDoesNotAnswerIsRefusedOnlyOnceItsWithdrawalIsSafe() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            ManagementClient alice = ManagementClient.of(cluster, "ap-1", "alice");
+            String inUs = "','primary_region':'us','read_regions':['ap','eu']}";
+            settled(() -> alice.post("/v2/redis/database", "{'name':'first" + inUs))
+                    .ok();
+            // Region ap still commits records, but the opening arrives only after the request has timed out.
+            cluster.roundTripMillis(20_000);
+
+            alice.post("/v2/redis/database", "{'name':'late" + inUs).fails(504, "the creation was interrupted");
+
+            cluster.roundTripMillis(0);
+        }
+    }
+
+    @Test
     void aRevocationIsAcknowledgedOnlyOnceItSurvivesTheLossOfItsRegion() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Operator operator = new Operator(cluster)) {
@@ -102,7 +118,7 @@ final class RevocationIT {
             cluster.kill("ap-1", "eu-1");
             cluster.start("us-1");
             String dryRun = "fail-over?from=ap&to=us&dry-run";
-            assertThat(operator.runUntilDone("us-1", dryRun)).contains("respond in region eu: DELETED DATABASES");
+            assertThat(operator.runUntilDone("us-1", dryRun)).contains("respond in region eu. Deleted databases");
             cluster.start("eu-1");
             Await.until(
                     "the dry run finds the other region",
