@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.pubsub;
 
-import java.util.concurrent.ConcurrentSkipListMap;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -10,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
@@ -47,7 +46,8 @@ public final class SubscriberTable {
     private long entryIndex;
     private long entryWork;
     // By database, then by node name. Empty maps are removed. Concurrent, since INFO reads sizes without the lock.
-    private final NavigableMap<Integer, NavigableMap<String, NodeSubscribers>> databases = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Integer, NavigableMap<String, NodeSubscribers>> databases =
+            new ConcurrentSkipListMap<>();
 
     /**
      * A node that has reported subscribers for a database.

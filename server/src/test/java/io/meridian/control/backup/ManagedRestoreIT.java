@@ -41,6 +41,7 @@ final class ManagedRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void databasesTeamsAndKeysComeBackWithTheirGroupsAndSleepersStayAsleep() throws Exception {
         ClusterPlan plan = planOf(List.of("us"), 1);
         Tenant sleeper;

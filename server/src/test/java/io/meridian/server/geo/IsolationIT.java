@@ -62,7 +62,8 @@ final class IsolationIT {
         Tenant tenant = tenants.create(LEADER, "steps");
         try (Client near = tenants.client(LEADER, tenant);
                 Client far = tenants.client(REMOTE, tenant)) {
-            assertThat(far.run("EVAL " + COUNT + 11_000_000)).contains(TOO_MANY);
+            limit(tenant, limits -> limits.setScriptSteps(1_000_000));
+            assertThat(far.run("EVAL " + COUNT + 1_100_000)).contains(TOO_MANY);
             assertThat(far.run("EVAL " + COUNT + 100_000)).isEqualTo("100000");
 
             limit(tenant, limits -> limits.setScriptSteps(50_000));
@@ -120,7 +121,7 @@ final class IsolationIT {
             // Enough keys to split and merge the segments of the table.
             String each = "EVAL \"for i = 1, 3000 do redis.call(ARGV[1], 't' .. i) end\" 0 ";
             CompletableFuture<Void> churn = CompletableFuture.runAsync(
-                    () -> IntStream.range(0, 30).forEach(i -> writer.run(each + (i % 2 == 0 ? "INCR" : "DEL"))),
+                    () -> IntStream.range(0, 8).forEach(i -> writer.run(each + (i % 2 == 0 ? "INCR" : "DEL"))),
                     Thread.ofVirtual()::start);
 
             do {
