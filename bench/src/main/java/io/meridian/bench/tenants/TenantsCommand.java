@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures nodes with 100, 1,000 and 10,000 databases against their targets: the time to create one, the "
                     + "cost of idle ones, the time to wake one, data of five times the heap, and a database beside a "
-                    + "busy one. Takes about six minutes.",
+                    + "busy one. Takes about 13 minutes.",
             "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
                     + "disturbed the measurement."
         })
