@@ -25,7 +25,7 @@ public final class MemoryBudget {
     /** Commands that Redis allows when memory is full may exceed the limit by the limit divided by this. */
     private static final int OVERDRAWN_DIVISOR = 4;
 
-    /** A cache gives way to other databases only above the limit divided by this. */
+    /** A cache evicts keys for other databases only while it holds more than the limit divided by this. */
     private static final int CACHE_FLOOR_DIVISOR = 8;
 
     /** Replaying the logs at startup may exceed the limit by the limit divided by this. */
