@@ -71,7 +71,7 @@ final class ManagedRestoreIT {
             }
         }
 
-        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: anew"), folder.resolve("new"), List.of())) {
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
             // An adopted database needs no place in the file.
             cluster.editConfiguration(
                     "us-1",
@@ -158,13 +158,13 @@ final class ManagedRestoreIT {
         }
 
         try (LocalCluster cluster =
-                LocalCluster.start(plan.with("cluster: anew"), folder.resolve("alone"), List.of())) {
+                LocalCluster.start(plan.with("cluster: next"), folder.resolve("alone"), List.of())) {
             assertThat(admin(cluster, "us-1", "restore", "--dry-run").output())
                     .contains("'" + remote.name() + "' is in group eu/1, but the configuration lacks the region eu");
         }
 
         // Region eu is an initial one now, so eu/0 becomes the metadata group.
-        ClusterPlan both = planOf(List.of("us", "eu"), 2).with("cluster: anew");
+        ClusterPlan both = planOf(List.of("us", "eu"), 2).with("cluster: next");
         try (LocalCluster cluster = LocalCluster.start(both, folder.resolve("new"), List.of())) {
             for (String node : both.nodes()) {
                 restore(cluster, node);

@@ -239,7 +239,7 @@ final class CatalogRecoveryIT {
             after = change(tenants, before, List.of("ap"));
             operator.runUntilDone("ap-1", "backup?run=2");
         }
-        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: anew"), folder.resolve("new"), List.of())) {
+        try (LocalCluster cluster = LocalCluster.start(plan.with("cluster: next"), folder.resolve("new"), List.of())) {
             for (String region : plan.regions()) {
                 restore(
                         cluster,
@@ -265,7 +265,7 @@ final class CatalogRecoveryIT {
             operator.runUntilDone("ap-1", "backup?run=1");
         }
         try (LocalCluster cluster =
-                LocalCluster.start(backedUp(List.of("sa")).with("cluster: anew"), folder.resolve("new"), List.of())) {
+                LocalCluster.start(backedUp(List.of("sa")).with("cluster: next"), folder.resolve("new"), List.of())) {
             restore(cluster, "sa-1", List.of("--from-region", "ap"));
             Tenants tenants = new Tenants(cluster);
 
