@@ -81,10 +81,11 @@ final class Creations {
         groups.requireLevel(groups.metadataGroup());
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             store.sync();
+            Timeline timeline = store.timeline();
             // Checked before a group is allocated, which may create one, and again when the record is written.
             ManagedDatabases.Issued begun =
                     repetitionOf(store.newBatch(), draft).orElseGet(() -> begin(draft, beforeGroup, alsoDo));
-            Optional<DatabaseRecord> active = complete(begun.record());
+            Optional<DatabaseRecord> active = complete(begun.record(), timeline);
             if (active.isPresent()) {
                 boolean isRotated =
                         active.get().getTokenGeneration() != begun.record().getTokenGeneration();
@@ -201,8 +202,12 @@ final class Creations {
         }
     }
 
-    /** Opens and activates a database. Empty if it was withdrawn, and the creation should start again. */
-    private Optional<DatabaseRecord> complete(DatabaseRecord record) {
+    /**
+     * Opens and activates a database. Empty if it was withdrawn, and the creation should start again.
+     *
+     * @param timeline as it was before the record was written: a later one may have no record to withdraw
+     */
+    private Optional<DatabaseRecord> complete(DatabaseRecord record, Timeline timeline) {
         if (record.getState() == State.ACTIVE) {
             return Optional.of(record);
         }
@@ -210,7 +215,6 @@ final class Creations {
                 .setState(State.ACTIVE)
                 .setRevision(RecordRules.FIRST_ACTIVE_REVISION)
                 .build();
-        Timeline timeline = store.timeline();
         GroupRecords.Responses opened;
         Optional<DatabaseRecord> completed;
         try {
@@ -219,7 +223,7 @@ final class Creations {
             }
             opened = copies.open(active, List.of(record.getFirstGroup()), new HashMap<>());
             completed = activateOrWithdraw(active, opened);
-            if (completed.isEmpty() && opened.mayHaveAppliedUnanswered()) {
+            if (completed.isEmpty() && opened.mayHaveOpened(record.getUuid())) {
                 // If a failover loses the withdrawal, the record is rebuilt from the copy that the group may have.
                 store.confirm(timeline);
             }

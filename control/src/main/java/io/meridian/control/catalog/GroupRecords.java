@@ -52,9 +52,10 @@ public final class GroupRecords {
             return failures.isEmpty();
         }
 
-        /** Whether a group that did not answer may have applied the command, or may still. */
-        boolean mayHaveAppliedUnanswered() {
-            return failures.values().stream().anyMatch(failed -> failed.kind() == ControlException.Kind.UNKNOWN);
+        /** Whether a group has a copy of this database, or did not answer its opening and may yet apply it. */
+        boolean mayHaveOpened(String uuid) {
+            return copies().values().stream().anyMatch(copy -> copy.getUuid().equals(uuid))
+                    || failures.values().stream().anyMatch(failed -> failed.kind() == ControlException.Kind.UNKNOWN);
         }
 
         boolean isDropped() {
