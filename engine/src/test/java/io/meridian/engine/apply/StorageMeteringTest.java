@@ -380,6 +380,20 @@ class StorageMeteringTest {
         assertThat(us.total()).isEqualTo(kept * 10_010);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k v PXAT", "PEXPIREAT k", "GETEX k PXAT"})
+    void anExpiryInThePastEarnsNoRefund(String command) {
+        long kept = us.run("SET kept v");
+        second += 10_000;
+        us.run("SET k v");
+        us.run(command + " " + (us.millis() - 5_000_000));
+
+        second += 10;
+        us.apply(us.entries.expire(us.millis(), 10));
+
+        assertThat(us.total()).isEqualTo(kept * 10_010);
+    }
+
     @Test
     void theStoredFormatDoesNotChange() {
         us.run("SET k v");
