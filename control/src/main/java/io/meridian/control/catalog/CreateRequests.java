@@ -55,6 +55,29 @@ final class CreateRequests {
         return !digest.isEmpty() && deletions(batch, digest, nowMillis).anyMatch(line -> line.startsWith(digest));
     }
 
+    /** Whether the request that made a database, whose record was then lost, has made another one too. */
+    static boolean isRepeated(RecordBatch batch, DatabaseRecord lost, long nowMillis) {
+        return isDeleted(batch, lost.getRequestId(), nowMillis)
+                || find(batch, lost.getRequestId())
+                        .filter(other -> mayReplace(other, lost))
+                        .isPresent();
+    }
+
+    /** Whether the owner has created a database under the label of a lost one since, as a retry without an id does. */
+    static boolean isRecreated(RecordBatch batch, DatabaseRecord lost) {
+        return DatabaseRecords.holderOfLabel(batch, lost)
+                .flatMap(id -> DatabaseRecords.read(batch, id))
+                .filter(other -> other.getCreatedMillis() > lost.getCreatedMillis()
+                        && other.getName().equals(RecordRules.nameOf(lost.getLabel(), other.getId()))
+                        && mayReplace(other, lost))
+                .isPresent();
+    }
+
+    /** A leader that has not heard of its own failover lacks the records of newer databases, which are not lost. */
+    private static boolean mayReplace(DatabaseRecord known, DatabaseRecord lost) {
+        return !IdAllocator.mayBeFromLaterTimeline(lost.getId(), known.getId());
+    }
+
     private static Stream<String> deletions(RecordBatch batch, String digest, long nowMillis) {
         return batch.get(bucketOf(digest)).stream()
                 .flatMap(bucket -> bucket.toStringUtf8().lines())

@@ -16,6 +16,7 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.route.InternalProposer;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,12 @@ public final class GroupRecords {
     Responses drop(int id, Collection<String> first, Map<String, ControlException> down) {
         Args line = CatalogCommands.dropLine(id);
         return walk(first, down, group -> write(group, line), GroupRecords::relatives);
+    }
+
+    /** Drops a database in those of these groups in which no client has used it. */
+    Responses dropIfUnused(int id, Collection<String> holders) {
+        Args line = CatalogCommands.dropIfUnusedLine(id);
+        return walk(holders, new HashMap<>(), group -> write(group, line), GroupRecords::successors);
     }
 
     private InternalProposer.Result write(String group, Args line) {

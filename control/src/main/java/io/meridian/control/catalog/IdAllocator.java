@@ -13,6 +13,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.database.OpenDatabases;
+import io.meridian.metadata.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,11 @@ final class IdAllocator {
         Timeline then = stored.map(Timeline::readFrom).orElse(new Timeline(now.incarnation(), 0));
         long next = stored.map(ByteReader::varint).orElse((long) FIRST);
         if (stored.isEmpty() || !then.equals(now)) {
-            next = afterAllInGroups(next) + (long) GAP * lossesBetween(then, now);
+            next = afterAllInGroups(next);
+            if (!then.equals(now)) {
+                next += (long) GAP * lossesBetween(then, now);
+                next += Math.floorMod(offsetOfHome() - next, GAP);
+            }
         }
         if (next + BLOCK > DatabaseMap.IDS_MAX) {
             throw Kind.CONFLICT.error("the cluster has used up its database ids");
@@ -80,6 +85,25 @@ final class IdAllocator {
         out.varint(next + BLOCK);
         batch.put(KEY, ByteString.copyFrom(out.toArray()));
         return new Block(now, (int) next, (int) next + BLOCK);
+    }
+
+    /**
+     * Where in a gap's range the ids start after a loss. It differs by region, because two regions that cannot reach
+     * each other may both fail the metadata group over, and lost writes name their database only by its id.
+     */
+    private int offsetOfHome() {
+        Topology topology = groups.topology();
+        List<String> regions = topology.regions().stream()
+                .map(region -> region.id().name())
+                .sorted()
+                .toList();
+        return regions.indexOf(topology.metadataGroup().home().name()) * (GAP / regions.size());
+    }
+
+    /** Whether an id is so far above another that a failover or a restore may lie between them. */
+    static boolean mayBeFromLaterTimeline(int id, int other) {
+        // Less than the gap, because the earlier timeline may have continued to reserve ids.
+        return id - other > GAP / 2;
     }
 
     /** Raises an id above all that the groups know, and by a gap if any group does not answer. */

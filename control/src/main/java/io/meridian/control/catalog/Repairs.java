@@ -6,6 +6,7 @@ import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,11 +34,27 @@ import org.slf4j.LoggerFactory;
 final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
+    private static final long CLOCK_MARGIN_MILLIS = TimeUnit.HOURS.toMillis(1);
+
     private final GroupCalls groups;
     private final RecordStore store;
     private final DatabaseRecords records;
     private final GroupRecords copies;
     private final List<ManagedDatabases.DropHook> hooks = new CopyOnWriteArrayList<>();
+
+    private enum Repair {
+        NONE("its record is unchanged"),
+        DELETED("a group has dropped it, so its deletion is recorded"),
+        REBUILT("its record was rebuilt from its group's copy"),
+        UPDATED("its record was updated from its group's copy"),
+        DUPLICATE("its record was lost and its creation repeated, so it is dropped unless it has been used");
+
+        final String description;
+
+        Repair(String description) {
+            this.description = description;
+        }
+    }
 
     Repairs(GroupCalls groups, RecordStore store, DatabaseRecords records, GroupRecords copies) {
         this.groups = groups;
@@ -118,40 +136,88 @@ final class Repairs {
         });
     }
 
-    /** Updates a record with whatever its groups know better: a drop, a later revision, or that it exists at all. */
+    /**
+     * Updates a record with whatever its groups know better: a drop, a later revision, or that it exists at all. A
+     * database whose creation was repeated while its record was lost is dropped instead, unless it has been used.
+     */
     void learn(int id, GroupRecords.Responses responses) {
+        if (repair(id, responses, false) == Repair.DUPLICATE) {
+            // The group decides, because a client that has the tokens may write at any moment.
+            GroupRecords.Responses left =
+                    copies.dropIfUnused(id, responses.copies().keySet());
+            if (!left.isComplete()) {
+                throw Kind.UNAVAILABLE.error(left.reason());
+            }
+            var _ = repair(id, left, true);
+        }
+    }
+
+    private Repair repair(int id, GroupRecords.Responses responses, boolean keepsDuplicate) {
         Map<String, DatabaseRecord> held = responses.copies();
         Optional<DatabaseRecord> known = records.find(id).filter(record -> groups.exists(record.getFirstGroup()));
         if (!responses.isDropped() && held.values().stream().allMatch(copy -> known.equals(Optional.of(copy)))) {
-            return;
+            return Repair.NONE;
         }
         // The store is synced after the groups have answered, so a copy that is ahead of its record has survived a
         // loss.
-        Optional<String> repair = store.compute(batch -> {
+        Repair repair = store.compute(batch -> {
             DatabaseRecord record = DatabaseRecords.read(batch, id).orElse(null);
             if (record == null ? records.isGone(id) : record.getState() == State.DELETING) {
-                return Optional.empty();
+                return Repair.NONE;
             }
-            return responses.isDropped() ? learnDrop(batch, id, record) : learnCopies(batch, record, responses);
+            if (responses.isDropped()) {
+                return learnDrop(batch, id, record);
+            }
+            // Without a record, wait for all groups: one that does not answer may have dropped the database.
+            if (record == null && !responses.isComplete()) {
+                return Repair.NONE;
+            }
+            return record == null && !keepsDuplicate && isDuplicate(batch, held)
+                    ? Repair.DUPLICATE
+                    : learnCopies(batch, record, responses);
         });
-        repair.ifPresent(what -> LOG.info("database {}: {}", id, what));
+        if (repair != Repair.NONE) {
+            LOG.info("database {}: {}", id, repair.description);
+        }
+        return repair;
     }
 
-    private static Optional<String> learnDrop(RecordBatch batch, int id, @Nullable DatabaseRecord record) {
+    /** Whether a database without a record is as its creation left it, and another one has been made in its place. */
+    private boolean isDuplicate(RecordBatch batch, Map<String, DatabaseRecord> held) {
+        if (held.size() != 1) {
+            return false;
+        }
+        String group = held.keySet().iterator().next();
+        DatabaseRecord lost = held.values().iterator().next();
+        if (!DatabaseIds.isCreated(lost.getId()) || lost.getRevision() != RecordRules.FIRST_ACTIVE_REVISION) {
+            return false;
+        }
+        // An equal label does not show that the first response was lost, so the database may have lost writes.
+        return CreateRequests.isRepeated(batch, lost, System.currentTimeMillis())
+                || (CreateRequests.isRecreated(batch, lost) && !isFailedOverSince(group, lost.getCreatedMillis()));
+    }
+
+    /** Errs towards true, since the time may come from an unsynchronized clock. */
+    private boolean isFailedOverSince(String group, long millis) {
+        return groups.topology()
+                .findGroup(GroupId.parse(group))
+                .map(found -> found.lineage().getEpoch())
+                .filter(epoch -> epoch.getNumber() != 0)
+                .filter(epoch ->
+                        epoch.getStartedMillis() == 0 || epoch.getStartedMillis() > millis - CLOCK_MARGIN_MILLIS)
+                .isPresent();
+    }
+
+    private static Repair learnDrop(RecordBatch batch, int id, @Nullable DatabaseRecord record) {
         if (record == null) {
             DatabaseRecords.writeGone(batch, id);
         } else {
             var _ = DatabaseRecords.writeDeleting(batch, record);
         }
-        return Optional.of("a group has dropped it, so its deletion is recorded again");
+        return Repair.DELETED;
     }
 
-    private Optional<String> learnCopies(
-            RecordBatch batch, @Nullable DatabaseRecord record, GroupRecords.Responses responses) {
-        // Without a record, wait for all groups: one that does not answer may have dropped the database.
-        if (record == null && !responses.isComplete()) {
-            return Optional.empty();
-        }
+    private Repair learnCopies(RecordBatch batch, @Nullable DatabaseRecord record, GroupRecords.Responses responses) {
         DatabaseRecord merged = record;
         for (DatabaseRecord copy : responses.copies().values()) {
             if (merged == null || merged.getState() == State.CREATING) {
@@ -161,14 +227,14 @@ final class Repairs {
             }
         }
         if (merged == null) {
-            return Optional.empty();
+            return Repair.NONE;
         }
         merged = withExistingGroup(merged, responses);
         if (merged.equals(record)) {
-            return Optional.empty();
+            return Repair.NONE;
         }
         DatabaseRecords.write(batch, withFreeLabel(batch, merged));
-        return Optional.of("its record was " + (record == null ? "rebuilt" : "updated") + " from its group's copy");
+        return record == null ? Repair.REBUILT : Repair.UPDATED;
     }
 
     /** Follows a group that was restored under another region's name. */

@@ -23,6 +23,9 @@ public final class DatabaseSteps {
         /** Forgets what ACL commands have changed about some users. */
         void resetUsers(int database, List<Bytes> names);
 
+        /** Whether a database has never stored anything here, had no requests counted, and never moved. */
+        boolean isUnused(int database);
+
         /** Frees a database's keys and all its other state. */
         void free(int database);
     }
@@ -76,6 +79,13 @@ public final class DatabaseSteps {
     private void put(int database, DatabaseCopy copy) {
         databases.put(database, copy);
         effects.catalogChanged(OpenDatabases.SYSTEM_ID, OpenDatabases.CHANGED);
+    }
+
+    /** Drops a database if it is open here and no client has used it. */
+    public void dropIfUnused(int database) {
+        if (databases.find(database) != null && contents.isUnused(database)) {
+            drop(database);
+        }
     }
 
     /** Frees a database's keys and all its other state. The group then refuses its id for good. */

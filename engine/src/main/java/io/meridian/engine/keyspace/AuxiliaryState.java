@@ -230,6 +230,16 @@ public final class AuxiliaryState {
             }
 
             @Override
+            public boolean isUnused(int database) {
+                // The storage history lacks what the current entry has written.
+                return keys.usedBytes(database) == 0
+                        && storage.find(database).isEmpty()
+                        && !usages.containsKey(database)
+                        && !ownerships.all().containsKey(database)
+                        && !restoreLocks.isHeld(database);
+            }
+
+            @Override
             public void free(int database) {
                 keys.dropDatabase(database);
                 restoreLocks.remove(database);

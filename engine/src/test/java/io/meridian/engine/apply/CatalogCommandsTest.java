@@ -231,6 +231,40 @@ class CatalogCommandsTest {
     }
 
     @Test
+    void aConditionalDropRemovesAnOpenDatabaseThatWasNeverUsed() {
+        assertThat(us.status(CatalogCommands.dropIfUnusedLine(SHOP)).isDropped())
+                .isFalse();
+        us.open(SHOP, copy(2, 1));
+
+        assertThat(us.status(CatalogCommands.dropIfUnusedLine(SHOP)).isDropped())
+                .isTrue();
+        assertThat(us.run(SHOP, "SET k v")).isEqualTo(Errors.DATABASE_DELETED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k v", "SCRIPT LOAD 'return 1'", "ACL SETUSER bob on"})
+    void aConditionalDropKeepsADatabaseThatHasEverStoredAnything(String write) throws IOException {
+        us.open(SHOP, copy(2, 1));
+        us.run(SHOP, write);
+        us.run(SHOP, "FLUSHALL");
+        us.restart();
+
+        assertThat(us.status(CatalogCommands.dropIfUnusedLine(SHOP)).copy()).isEqualTo(copy(2, 1));
+    }
+
+    @Test
+    void aConditionalDropSeesAWriteInItsOwnEntry() {
+        us.open(SHOP, copy(2, 1));
+        CommandBatch batch = us.entries.batch();
+        Batches.write(batch, SHOP, 0, Args.of("SET", "k", "v"));
+        Batches.write(batch, OpenDatabases.SYSTEM_ID, 0, CatalogCommands.dropIfUnusedLine(SHOP));
+
+        var _ = Entries.apply(us.state, us.entries.entry(1_000, batch), batch);
+
+        assertThat(us.state.size(SHOP)).isOne();
+    }
+
+    @Test
     void aLateOpenChangesNothing() {
         us.open(SHOP, copy(5, 7));
 

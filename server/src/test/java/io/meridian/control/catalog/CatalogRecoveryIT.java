@@ -28,7 +28,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,6 +201,99 @@ final class CatalogRecoveryIT {
                                                     .delete(before.deleted().uuid()))
                                     .kind()
                             == ControlException.Kind.NOT_FOUND);
+        }
+    }
+
+    @Test
+    void aCreationThatIsRepeatedAfterItsRecordWasLostLeavesOneDatabase() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            var _ = createInEu(tenants, "other", List.of("ap", "us"));
+            awaitLearners(cluster, "us-1");
+            cluster.stop("us-1");
+            List<Tenant> unanswered = List.of(
+                    request(tenants, "ap-1", "renamed", "eu", "1"),
+                    request(tenants, "ap-1", "deleted", "eu", "2"),
+                    request(tenants, "ap-1", "without key", "eu", ""));
+            Tenant used = request(tenants, "ap-1", "used", "eu", "3");
+            write(tenants, "eu-1", used);
+            Tenant unrepeated = request(tenants, "ap-1", "unrepeated", "eu", "4");
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
+
+            // The only group that knows the first attempts is down.
+            ManagedDatabases databases = tenants.on("us-1");
+            Tenant renamed = request(tenants, "us-1", "renamed", "us", "1");
+            databases.update(
+                    renamed.uuid(), record -> record.toBuilder().setLabel("new").build());
+            Tenant deleted = request(tenants, "us-1", "deleted", "us", "2");
+            ManagedDatabasesIT.assertFails(
+                    ControlException.Kind.UNKNOWN, "not yet safe", () -> databases.delete(deleted.uuid()));
+            var _ = request(tenants, "us-1", "without key", "us", "");
+            var _ = request(tenants, "us-1", "used", "us", "3");
+            cluster.start("eu-1");
+
+            DatabaseRecords records = databases.records();
+            Await.until(
+                    "the group has been compared",
+                    () -> Stream.concat(unanswered.stream(), Stream.of(used, unrepeated))
+                            .allMatch(first -> records.isDeleted(first.id())
+                                    || records.find(first.id()).isPresent()));
+            assertThat(tenants.list("us-1", Tenants.OWNER))
+                    .extracting(DatabaseRecord::getLabel)
+                    .containsExactlyInAnyOrder("other", "new", "without key", "used", used.name(), "unrepeated");
+            assertThat(awaitReply(tenants, "eu-1", used, "GET name")).isEqualTo(used.name());
+            assertThat(request(tenants, "us-1", "renamed", "us", "1").uuid()).isEqualTo(renamed.uuid());
+            Await.until(
+                    "no token of a first attempt works",
+                    () -> unanswered.stream().noneMatch(first -> tenants.knowsToken("eu-1", first.token())));
+        }
+    }
+
+    /** Sends a create request, and repeats it while it is certain to have changed nothing. */
+    private static Tenant request(Tenants tenants, String node, String label, String home, String requestId) {
+        DatabaseRecord.Builder draft = Tenants.draft(label, home);
+        tenants.cluster().plan().regions().stream()
+                .filter(region -> !region.equals(home))
+                .forEach(draft.getPlacementBuilder()::addReadRegions);
+        List<Tenant> created = new ArrayList<>();
+        Await.until("the creation of " + label, () -> {
+            try {
+                return created.add(Tenant.of(tenants.on(node).create(draft.build(), requestId)));
+            } catch (ControlException failed) {
+                if (!Set.of(ControlException.Kind.UNAVAILABLE, ControlException.Kind.NEEDS_UPGRADE)
+                        .contains(failed.kind())) {
+                    throw failed;
+                }
+                return false;
+            }
+        });
+        return created.getFirst();
+    }
+
+    /** With equal ids, a replay would put the lost writes of one side's database into the other's. */
+    @Test
+    void twoRegionsThatFailTheMetadataGroupOverSeparatelyUseDifferentIds() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            var _ = tenants.create("ap-1", "first");
+            awaitLearners(cluster, "eu-1");
+            awaitLearners(cluster, "us-1");
+            cluster.kill("ap-1", "eu-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=1&accept-loss");
+            Tenant inUs = tenants.create("us-1", "shop", "us");
+            cluster.kill("us-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=2&accept-loss");
+
+            Tenant inEu = tenants.create("eu-1", "blog", "eu");
+
+            assertThat(Math.abs(inEu.id() - inUs.id())).isGreaterThan(20_000);
         }
     }
 

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 public final class CatalogCommands {
     private static final String SINCE = "0.3.0";
     private static final int STEP_ARGS = 4;
+    private static final String IF_UNUSED = "IF-UNUSED";
     private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI};
 
     /** The commands that delete a database or its tokens are flagged as removals, so that they run on a full disk. */
@@ -51,7 +52,7 @@ public final class CatalogCommands {
                     MERIDIAN.read("MERIDIAN|RECORD-CHANGES", 4, NONE, SINCE, CatalogCommands::changes, INTERNAL),
                     MERIDIAN.write("MERIDIAN|DATABASE-OPEN", 4, NONE, SINCE, CatalogCommands::open, INTERNAL),
                     MERIDIAN.write("MERIDIAN|DATABASE-UPDATE", 4, NONE, SINCE, CatalogCommands::open, REMOVAL),
-                    MERIDIAN.write("MERIDIAN|DATABASE-DROP", 3, NONE, SINCE, CatalogCommands::drop, REMOVAL),
+                    MERIDIAN.write("MERIDIAN|DATABASE-DROP", -3, NONE, SINCE, CatalogCommands::drop, REMOVAL),
                     MERIDIAN.read("MERIDIAN|DATABASE-STATUS", 3, NONE, SINCE, CatalogCommands::status, INTERNAL),
                     MERIDIAN.read("MERIDIAN|DATABASE-LIST", 3, NONE, SINCE, CatalogCommands::list, INTERNAL))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
@@ -101,6 +102,11 @@ public final class CatalogCommands {
     /** Builds the command that drops a database for good. Its reply is a {@link DatabaseStatus}. */
     public static Args dropLine(int id) {
         return Args.of("MERIDIAN", "DATABASE-DROP", Integer.toString(id));
+    }
+
+    /** Like {@link #dropLine}, but the command changes nothing if a client has used the database. */
+    public static Args dropIfUnusedLine(int id) {
+        return Args.of("MERIDIAN", "DATABASE-DROP", Integer.toString(id), IF_UNUSED);
     }
 
     /** Builds the query for a {@link DatabaseStatus}. */
@@ -155,6 +161,15 @@ public final class CatalogCommands {
 
     private static Mutation drop(Args args) {
         int id = idAt(args);
+        if (args.count() > 3) {
+            if (args.count() > 4 || !args.isWord(3, IF_UNUSED)) {
+                throw Errors.syntax();
+            }
+            return (keys, _) -> {
+                keys.databaseSteps().dropIfUnused(id);
+                return DatabaseStatus.of(keys, id).toReply();
+            };
+        }
         return (keys, _) -> {
             KeyOwnership before = keys.ownershipOf(id);
             keys.databaseSteps().drop(id);
