@@ -10,6 +10,7 @@ import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
 import io.meridian.store.logstorage.LostWrites;
 import io.meridian.store.lost.LostWriter;
+import io.meridian.store.lost.SetAsideFolder;
 import io.meridian.store.membership.RestoredGroups;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -132,7 +133,7 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
     private void keep(Membership membership, String why) {
         try {
             Path kept = Files.createTempDirectory(
-                    Files.createDirectories(options.directory().resolve("kept")),
+                    Files.createDirectories(SetAsideFolder.keptIn(options.directory())),
                     membership.group().replace('/', '-') + "-");
             Files.move(of(membership), kept.resolve("replica"), StandardCopyOption.ATOMIC_MOVE);
             LOG.warn(

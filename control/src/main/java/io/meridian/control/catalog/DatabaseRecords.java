@@ -184,13 +184,18 @@ public final class DatabaseRecords {
     }
 
     /** Whether a database's deletion is complete. */
-    boolean isGone(int id) {
+    public boolean isGone(int id) {
         StoredRecord page = id < 0 ? null : store.get(deletedKey(id)).orElse(null);
         int bit = id % PAGE_IDS;
         // The layout of BitSet.toByteArray.
         return page != null
                 && bit / Byte.SIZE < page.value().size()
                 && (page.value().byteAt(bit / Byte.SIZE) & (1 << (bit % Byte.SIZE))) != 0;
+    }
+
+    /** Whether any database's deletion is complete. */
+    public boolean isAnyGone() {
+        return store.stream(DELETED).findAny().isPresent();
     }
 
     /** The deleted ids of adopted databases. */

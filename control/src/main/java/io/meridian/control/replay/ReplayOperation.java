@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.control.operation.BackgroundRuns;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
+import io.meridian.control.records.RecordStore;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -57,6 +59,13 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         this.outcomes = new OutcomeCheck(replicas, router.commands());
         this.copies = new CopyCheck(store, catalog, router, moves, outcomes);
         var _ = thread.scheduleWithFixedDelay(copies::checkChanged, 0, 1, TimeUnit.SECONDS);
+    }
+
+    /** Starts to erase deleted databases from the node's lost writes and kept replicas. */
+    public ReplayOperation erasingDeleted(RecordStore recordStore, DatabaseRecords records) {
+        DeletedDataEraser eraser = new DeletedDataEraser(store, router.commands(), recordStore, records);
+        var _ = thread.scheduleWithFixedDelay(eraser::eraseDue, 0, 1, TimeUnit.SECONDS);
+        return this;
     }
 
     public ReplayOperation addTo(OperationRegistry operations) {

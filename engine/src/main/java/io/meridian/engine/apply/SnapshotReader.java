@@ -3,17 +3,21 @@ package io.meridian.engine.apply;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.keyspace.AuxiliaryState;
 import io.meridian.engine.keyspace.KeysLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 /** Loads a snapshot that {@link SnapshotCursor} wrote, reading blocks sequentially and decoding them in parallel. */
 public final class SnapshotReader {
@@ -85,6 +89,18 @@ public final class SnapshotReader {
         SnapshotReader reader = new SnapshotReader(in, commands);
         var _ = reader.readHeader();
         return reader.state.residency().sleepers();
+    }
+
+    /**
+     * Reads only which databases have anything in a snapshot; see {@link AuxiliaryState#databaseIds}. Empty below
+     * feature level 3, where only the keys would tell.
+     */
+    public static Optional<IntStream> databaseIds(InputStream in, CommandTable commands) throws IOException {
+        SnapshotReader reader = new SnapshotReader(in, commands);
+        var _ = reader.readHeader();
+        return reader.state.featureLevel() < FeatureLevels.LEVEL_3
+                ? Optional.empty()
+                : Optional.of(reader.state.keys().auxiliary().databaseIds());
     }
 
     /** Reads the header and the stubs; returns the number of keys in all databases. */

@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A group's replicated state other than keys.
@@ -392,6 +393,17 @@ public final class AuxiliaryState {
                 .filter(one -> !CATALOG_KINDS.contains(one.kind) && one.database == database)
                 .toList();
         return out -> own.forEach(one -> one.writeTo(out));
+    }
+
+    /**
+     * The databases that have any of this state, which from feature level 3 are all that have keys. The metadata and
+     * the records count as {@link OpenDatabases#SYSTEM_ID}. Needs the exclusive lock.
+     */
+    public IntStream databaseIds() {
+        return freeze().stream()
+                .filter(one -> one.kind != DROPPED_IDS)
+                .mapToInt(one -> one.kind == METADATA || one.kind == RECORDS ? OpenDatabases.SYSTEM_ID : one.database)
+                .distinct();
     }
 
     private List<Frozen> freeze() {

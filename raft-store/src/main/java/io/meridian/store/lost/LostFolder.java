@@ -55,7 +55,7 @@ public record LostFolder(Path path) {
         return List.copyOf(byAge.values());
     }
 
-    private static List<Path> list(Path directory) throws IOException {
+    static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.sorted().toList();
         } catch (NoSuchFileException _) {
@@ -100,6 +100,10 @@ public record LostFolder(Path path) {
         moves.forEach((database, own) -> filters.put(database, new CopyFilter(own.copied(), commands)));
         this.<E>readLogged(commands, (logged, index) -> {
             LostWrite write = withoutRefused.apply(logged);
+            if (logged.isErased()) {
+                visitor.visit(logged, false);
+                return;
+            }
             CopyFilter filter = filters.get(write.database());
             visitor.visit(
                     filter == null ? write : filter.remainderOf(write, index),

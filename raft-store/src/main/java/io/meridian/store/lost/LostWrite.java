@@ -7,9 +7,11 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.report.ReportRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -22,6 +24,8 @@ import java.util.stream.IntStream;
  * @param isTransaction false for a single command
  */
 public record LostWrite(Id id, Bytes item, int database, Transaction content, boolean isTransaction) {
+    private static final String ERASED = "erased";
+
     /** The origin and sequence of a write's batch, and its position in that batch. */
     public record Id(long origin, long sequence, int position) {}
 
@@ -47,6 +51,31 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
                 .filter(Transaction.Queued.class::isInstance)
                 .map(Transaction.Queued.class::cast)
                 .toList();
+    }
+
+    /**
+     * A placeholder without the write's keys and values. It has as many commands, because {@link Refusals} numbers
+     * them across all databases.
+     */
+    LostWrite erased() {
+        Transaction.Step echo = new Transaction.Queued(0, Args.of("ECHO", ERASED));
+        CommandBatch batch = new CommandBatch(id.origin(), id.sequence());
+        batch.transaction(
+                database,
+                new Transaction(List.of(), Collections.nCopies(commands().size(), echo)),
+                true);
+        return read(id, new ByteReader(batch.bytes().toBytes()));
+    }
+
+    /** Whether it is a result of {@link #erased}. */
+    boolean isErased() {
+        return isTransaction
+                && !content.commands().isEmpty()
+                && content.commands().stream()
+                        .allMatch(step -> step instanceof Transaction.Queued command
+                                && command.args().count() == 2
+                                && command.args().isWord(0, "ECHO")
+                                && command.args().textAt(1).equals(ERASED));
     }
 
     /** Whether it had a WATCH, in which case it is no longer known whether it ran. */

@@ -7,6 +7,7 @@ import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,12 +74,56 @@ final class OldReplica implements Closeable {
         return whyUnknown;
     }
 
+    /**
+     * Whether all databases in the snapshot and the log match, without applying anything. It stops at the first that
+     * does not. The catalog's records count as the database {@link OpenDatabases#SYSTEM_ID}.
+     */
+    boolean holdsOnly(IntPredicate databases) throws IOException {
+        long snapshot = newestSnapshot();
+        if (snapshot > 0) {
+            try (InputStream in = Files.newInputStream(snapshotFile(snapshot))) {
+                if (!SnapshotReader.databaseIds(in, commands)
+                        .map(ids -> ids.allMatch(databases))
+                        .orElse(false)) {
+                    return false;
+                }
+            }
+        }
+        try (SegmentLog entries = openLog()) {
+            LogScan scan = new LogScan();
+            for (long index = entries.firstIndex(); index <= entries.lastIndex(); index++) {
+                if (!scan.next(entries.read(index).orElseThrow()).stream()
+                        .allMatch(write -> opensOrDrops(write) || databases.test(write.database()))) {
+                    return false;
+                }
+            }
+            return entries.firstIndex() <= snapshot + 1;
+        }
+    }
+
+    private boolean opensOrDrops(LostWrite write) {
+        return write.database() == OpenDatabases.SYSTEM_ID
+                && write.commands().stream()
+                        .allMatch(command -> commands.requireAgain(command.args())
+                                .spec()
+                                .name()
+                                .startsWith("MERIDIAN|DATABASE-"));
+    }
+
+    private SegmentLog openLog() throws IOException {
+        if (!Files.exists(directory.resolve("log").resolve(SegmentLog.MANIFEST))) {
+            throw new IOException("the folder has no old replica");
+        }
+        return SegmentLog.open(directory.resolve("log"), _ -> {});
+    }
+
+    private Path snapshotFile(long index) {
+        return directory.resolve("snapshot").resolve(SNAPSHOT_PREFIX + index).resolve(SNAPSHOT_FILE);
+    }
+
     private void applyUpTo(long index) throws IOException {
         if (log == null) {
-            if (!Files.exists(directory.resolve("log").resolve(SegmentLog.MANIFEST))) {
-                throw new IOException("the folder has no old replica");
-            }
-            log = SegmentLog.open(directory.resolve("log"), _ -> {});
+            log = openLog();
         }
         if (state == null) {
             state = load(log.firstIndex(), index);
@@ -98,10 +144,7 @@ final class OldReplica implements Closeable {
             nextIndex = 1;
             return new GroupState(commands);
         }
-        Path file = directory
-                .resolve("snapshot")
-                .resolve(SNAPSHOT_PREFIX + snapshot)
-                .resolve(SNAPSHOT_FILE);
+        Path file = snapshotFile(snapshot);
         try (InputStream in = Files.newInputStream(file)) {
             GroupState loaded = SnapshotReader.read(in, commands, Runnable::run, this::requireMemory);
             SleepFile.wakeFrom(loaded, stub -> {

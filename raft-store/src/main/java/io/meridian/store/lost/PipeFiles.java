@@ -64,6 +64,9 @@ final class PipeFiles implements Closeable {
     }
 
     void add(LostWrite write) throws IOException {
+        if (write.isErased()) {
+            return;
+        }
         // Created even if it stays empty, to show that the database has lost writes.
         CommandFile file = file(nameOf(write));
         if (write.commands().isEmpty() || write.carriesRights(commands)) {

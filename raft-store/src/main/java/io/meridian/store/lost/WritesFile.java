@@ -16,7 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
 /**
@@ -65,6 +67,20 @@ final class WritesFile {
         }
     }
 
+    /** Replaces the file of a folder atomically. It keeps its modification time, by which folders are ordered. */
+    static void rewrite(Path folder, UnaryOperator<LostWrite> change) throws IOException {
+        FileTime modified = Files.getLastModifiedTime(folder.resolve(NAME));
+        Writer writer = new Writer(folder);
+        try (writer) {
+            WritesFile.<IOException>read(folder, (write, index) -> writer.add(change.apply(write), index));
+            writer.end();
+            Files.setLastModifiedTime(writer.partial, modified);
+            writer.publish();
+        } finally {
+            Files.deleteIfExists(writer.partial);
+        }
+    }
+
     private static int checksum(byte[] record) {
         CRC32C sum = new CRC32C();
         sum.update(record);
@@ -99,8 +115,16 @@ final class WritesFile {
         }
 
         void finish() throws IOException {
+            end();
+            publish();
+        }
+
+        private void end() throws IOException {
             out.writeInt(0);
             out.flush();
+        }
+
+        private void publish() throws IOException {
             file.getFD().sync();
             Files.move(partial, partial.resolveSibling(NAME), StandardCopyOption.ATOMIC_MOVE);
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The files that preserve writes lost in a failover; see ADR 0072. {@code LostWriter} writes a folder, and
- * {@code LostFolder} reads it.
+ * {@code LostFolder} reads it. {@code SetAsideFolder} erases deleted databases from it.
  *
  * <pre>
  * writes                   the {@code WritesFile}: every write as the log had it, with its rights and idempotency key

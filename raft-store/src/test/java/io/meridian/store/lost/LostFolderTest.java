@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
@@ -15,17 +17,21 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.engine.placement.Layout;
+import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.store.raft.OfflineSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -259,6 +265,76 @@ final class LostFolderTest {
     }
 
     @Test
+    void erasingADatabaseKeepsTheOthersWritesAndRefusals() throws IOException {
+        writeReplica(
+                lineOf(1, "SET k secret"),
+                lineOf(1, "LPUSH k secret"),
+                line("SET k v"),
+                line("LPUSH k refused"),
+                lineOf(1, "APPEND k secret"),
+                line("INCR n"));
+        LostFolder lost = new LostFolder(folder);
+        assertThat(lost.checkOutcomes(AllCommands.TABLE, _ -> true)).isEmpty();
+        Path writes = folder.resolve("writes");
+        Files.setLastModifiedTime(writes, FileTime.fromMillis(1_000_000));
+        SetAsideFolder aside = new SetAsideFolder(folder);
+        assertThat(aside.databases()).containsExactly(0, 1);
+
+        assertThat(aside.erase(Set.of(1))).isTrue();
+
+        assertThat(aside.databases()).containsExactly(0);
+        assertThat(writes).content(StandardCharsets.ISO_8859_1).doesNotContain("secret");
+        assertThat(Files.getLastModifiedTime(writes).toMillis()).isEqualTo(1_000_000);
+        assertThat(read())
+                .filteredOn(write -> write.database() == 0)
+                .extracting(write -> write.commands().size())
+                .containsExactly(1, 0, 1);
+
+        // A later check writes the .resp files again.
+        Files.delete(folder.resolve("refused"));
+        assertThat(lost.checkOutcomes(AllCommands.TABLE, _ -> true)).isEmpty();
+        assertThat(folder.resolve("database-0.resp")).hasContent(resp("SET k v", "INCR n"));
+        assertThat(folder).isDirectoryNotContaining("glob:**/database-1*");
+    }
+
+    @Test
+    void aFolderOfVersionZeroOneIsNotErasedInPart() throws IOException {
+        writeReplica(line("SET k v"), lineOf(1, "SET k v"));
+        Files.delete(folder.resolve("writes"));
+
+        assertThat(new SetAsideFolder(folder).erase(Set.of(1))).isFalse();
+
+        assertThat(folder.resolve("database-1.resp")).isNotEmptyFile();
+    }
+
+    @Test
+    void anOldReplicaHoldsTheDatabasesOfItsSnapshotAndOfItsLog() throws IOException {
+        GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 1, FeatureLevels.LEVEL_3);
+        EntryCursor sections = state.open(1, entry(lineOf(1, "SET k v")));
+        while (sections.hasNext()) {
+            var _ = sections.applyNextWithOutcomes();
+        }
+        writeReplica(state, lineOf(2, "SET k v"));
+        SetAsideFolder aside = new SetAsideFolder(folder);
+
+        assertThat(aside.replicaHoldsOnly(id -> id == 1, AllCommands.TABLE)).isFalse();
+        assertThat(aside.replicaHoldsOnly(id -> id == 2, AllCommands.TABLE)).isFalse();
+        assertThat(aside.replicaHoldsOnly(id -> id == 1 || id == 2, AllCommands.TABLE))
+                .isTrue();
+
+        Folders.deleteAll(folder.resolve("replica/snapshot"));
+        assertThat(aside.replicaHoldsOnly(_ -> true, AllCommands.TABLE)).isFalse();
+    }
+
+    @Test
+    void aSnapshotBelowLevelThreeMayHoldAnyDatabase() throws IOException {
+        writeReplica(line("SET k v"));
+
+        assertThat(new SetAsideFolder(folder).replicaHoldsOnly(_ -> true, AllCommands.TABLE))
+                .isFalse();
+    }
+
+    @Test
     void aSkippedWriteDoesNotCountAsReplayedWhenLaterOnesAre() throws IOException {
         ReplayProgress first = new LostFolder(folder).progress();
         first.recordSkipped("database-0", 2);
@@ -279,13 +355,17 @@ final class LostFolderTest {
 
     /** Sets aside a replica that has a snapshot at index 1, and then an entry for each batch. */
     private void writeReplica(CommandBatch... batches) throws IOException {
+        writeReplica(GroupState.initialized(AllCommands.TABLE, 1, 1), batches);
+    }
+
+    private void writeReplica(GroupState snapshot, CommandBatch... batches) throws IOException {
         OfflineSnapshot.at(folder.resolve("replica/snapshot"), 1)
                 .write(
                         SnapshotMeta.newBuilder()
                                 .setLastIncludedIndex(1)
                                 .setLastIncludedTerm(1)
                                 .build(),
-                        GroupState.initialized(AllCommands.TABLE, 1, 1));
+                        snapshot);
         try (LostWriter writer = new LostWriter(folder, AllCommands.TABLE, "us/0", 0);
                 SegmentLog log = SegmentLog.open(Files.createDirectories(folder.resolve("replica/log")), _ -> {})) {
             log.reset(2);
@@ -342,6 +422,12 @@ final class LostFolderTest {
 
     private CommandBatch line(String line) {
         return alone(args(line));
+    }
+
+    private CommandBatch lineOf(int database, String line) {
+        CommandBatch batch = new CommandBatch(1, ++sequence);
+        batch.write(database, 0, AllCommands.TABLE.require(args(line)).spec(), args(line));
+        return batch;
     }
 
     private CommandBatch limited(String line) {

@@ -376,6 +376,9 @@ public final class Node implements AutoCloseable {
                                 serving.router().catalog(),
                                 serving.router(),
                                 serving.metadata().moves())
+                        .erasingDeleted(
+                                serving.catalog().records(),
+                                serving.catalog().databases().records())
                         .addTo(operations));
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
