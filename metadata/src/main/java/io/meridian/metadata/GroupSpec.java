@@ -20,8 +20,12 @@ public record GroupSpec(RegionId home, Set<RegionId> regions, String dedicatedTo
 
     /** Whether a group is of this kind and open. A group in all regions matches if these are all regions. */
     public boolean matches(Group group, Topology topology) {
+        return !group.tenancy().getIsClosed() && describes(group, topology);
+    }
+
+    /** Like {@link #matches}, whether the group is open or closed. */
+    public boolean describes(Group group, Topology topology) {
         return group.home().equals(home)
-                && !group.tenancy().getIsClosed()
                 && group.tenancy().getDedicatedTo().equals(dedicatedTo)
                 && topology.regionsOf(group).equals(regions);
     }

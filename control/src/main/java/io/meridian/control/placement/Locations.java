@@ -72,6 +72,18 @@ public final class Locations {
                 .count();
     }
 
+    /** Whether a database can enter a group of this kind, so that none has to be added. */
+    public boolean hasGroup(GroupSpec kind) {
+        Topology now = topology.get();
+        return now.groups().stream().anyMatch(group -> kind.matches(group, now));
+    }
+
+    /** Like {@link #hasGroup}, but a group that is closed for its removal counts too. */
+    public boolean hasGroupOrRemoves(GroupSpec kind) {
+        Topology now = topology.get();
+        return now.groups().stream().anyMatch(group -> kind.describes(group, now));
+    }
+
     private String stateOf(DatabaseRecord record, Group group, Topology now) {
         if (now.move().filter(move -> move.getDatabase() == record.getId()).isPresent()) {
             return "moving";

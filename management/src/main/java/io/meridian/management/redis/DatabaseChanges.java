@@ -40,6 +40,7 @@ public final class DatabaseChanges {
     private final Locations locations;
     private final DatabaseStates states;
     private final GroupClaims claims;
+    private final RegionClaims regionClaims;
 
     public DatabaseChanges(
             ManagedDatabases databases,
@@ -55,6 +56,7 @@ public final class DatabaseChanges {
                 databases.records(),
                 locations,
                 directory.limits().dedicated());
+        this.regionClaims = new RegionClaims(directory, databases.records(), locations);
         this.databases = databases;
         this.lookup = lookup;
         this.options = options;
@@ -77,6 +79,10 @@ public final class DatabaseChanges {
             if (draft.getPlacement().getDedicated() && !call.principal().isOperator()) {
                 claims.begin(account, draft.getUuid());
                 claimed.add(draft.getUuid());
+            }
+            if (regionClaims.isNeededFor(draft.getPlacement())
+                    && !call.principal().isOperator()) {
+                directory.store().change(batch -> regionClaims.add(batch, account, draft.getPlacement()));
             }
         };
         try {
@@ -129,6 +135,14 @@ public final class DatabaseChanges {
                 && !before.getPlacement().getDedicated()
                 && !call.principal().isOperator()) {
             claims.add(batch, call.principal().name(), after.getUuid());
+        }
+        boolean isRelocated = after.getRelocation() != DatabaseRecord.Relocation.NONE
+                && (after.getRelocation() != before.getRelocation()
+                        || !after.getPlacement().equals(before.getPlacement()));
+        if (isRelocated
+                && regionClaims.isNeededFor(after.getPlacement())
+                && !call.principal().isOperator()) {
+            regionClaims.add(batch, call.principal().name(), after.getPlacement());
         }
         AuditAction action = isMove ? AuditAction.MOVE_DATABASE : AuditAction.UPDATE_DATABASE;
         String detail = after.getLabel() + ": " + summary;

@@ -99,6 +99,14 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
             "1",
             "How many of those may have a Raft group of their own. An operator may give it more.");
 
+    private static final Setting<Integer> REGION_SETS = Setting.withDefault(
+            "management.per-owner.region-sets",
+            SettingType.count(0, 256),
+            "12",
+            "For how many combinations of home and read regions an account, together with its teams, may have a "
+                    + "shared Raft group [added](placement.md#limits-per-account). Keep it well below "
+                    + "`placement.groups-max`.");
+
     private static final Setting<Integer> TEAMS = Setting.withDefault(
             "management.per-owner.teams", SettingType.count(0, 1_000), "5", "How many teams an account may own.");
 
@@ -151,6 +159,7 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
                             READ_ONLY,
                             DATABASES,
                             DEDICATED,
+                            REGION_SETS,
                             TEAMS,
                             MEMBERS,
                             API_KEYS,
@@ -172,6 +181,7 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
         OwnerLimits limits = new OwnerLimits(
                 values.get(DATABASES),
                 values.get(DEDICATED),
+                values.get(REGION_SETS),
                 values.get(TEAMS),
                 values.get(MEMBERS),
                 values.get(API_KEYS),

@@ -34,6 +34,7 @@ final class DemoManagement {
                   per-owner:
                     databases: 20000
                     dedicated: 3
+                    region-sets: 32
                 """.formatted(TOKEN_KEY, DemoAccount.NAME, DemoAccount.KEY));
         List<String> regions = settings.regions();
         String sections =
