@@ -48,6 +48,10 @@ public final class Errors {
     /** The error for any access to a database that its group has dropped. */
     public static final Reply.Failure DATABASE_DELETED = new Reply.Failure("ERR the database has been deleted");
 
+    /** The error for a command whose node has missed a rotation of its client's token. */
+    public static final Reply.Failure TOKEN_ROTATED =
+            new Reply.Failure("WRONGPASS the token has been rotated, and the command was not run");
+
     /** The error for a write to a created database that its group has not opened, or has lost in a failover. */
     public static final Reply.Failure DATABASE_NOT_OPEN =
             FailureKind.TRYAGAIN.failure("the database is not open in its group yet, nothing was applied");

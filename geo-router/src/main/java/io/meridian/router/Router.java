@@ -165,6 +165,7 @@ public final class Router {
                 sessions.rules().events(),
                 processId);
         this.feedSender = new FeedSender(context, routeTable, catalog, interests);
+        credentials.users().stalenessLimit().attach(this::metadataStalenessMillis);
         this.nonceSweeps = new NonceSweeps(context, catalog, layouts, routeTable, peers);
         this.lostNonces = new LostNonces(context, layouts);
         this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
@@ -196,6 +197,13 @@ public final class Router {
         followReplicas();
         this.remoteAtStart =
                 routeTable.all().stream().filter(GroupRoute::isRemote).toList();
+    }
+
+    private long metadataStalenessMillis() {
+        return routeTable
+                .find(context.topology().metadataGroup().id().toString())
+                .map(route -> route.view().stalenessMillis())
+                .orElse(Long.MAX_VALUE);
     }
 
     /** See {@link RouteUpdater#update}. */

@@ -9,6 +9,7 @@ import io.meridian.engine.command.CommandDiagnostics;
 import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Host;
 import io.meridian.engine.command.Session;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.Layout;
@@ -316,6 +317,12 @@ public final class RouterSession implements Session {
         loopContext.readEnded();
         consistency.beginRequest();
         waits.beginRequest();
+        login.signed(Provenance.NONE);
+    }
+
+    /** Marks the writes of the current HTTP request as authorized by a signature with this creation time. */
+    public void signed(long createdSeconds) {
+        login.signed(createdSeconds);
     }
 
     /**

@@ -101,6 +101,21 @@ public record Database(
                 Optional.of(record));
     }
 
+    /** How often its tokens have been rotated. */
+    public long tokenGeneration() {
+        return record.isPresent() ? record.get().getTokenGeneration() : 0;
+    }
+
+    /** Whether its configuration or record has a user with this name. */
+    public boolean hasUser(String user) {
+        for (int i = 0; i < users.size(); i++) {
+            if (users.get(i).name().equals(user)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static User userOf(UserRecord user) {
         return new User(
                 user.getName(),

@@ -147,8 +147,13 @@ final class ReplicaParts {
                 raft.guard(),
                 nodeClock);
         this.members = new Members(context, replica, raft, folder, freshness, applier, batcher);
-        this.gate =
-                new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
+        this.gate = new SleepGate(
+                context,
+                sleep,
+                new ExpiryWaits(context, state, clock, sleep),
+                batcher,
+                members::refusal,
+                folder::epoch);
         this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate);
         this.snapshots = new SnapshotSchedule(
                 group,

@@ -131,6 +131,7 @@ final class CommandExchange {
             if (connection.isClosed()) {
                 return;
             }
+            session.signed(signature.createdSeconds());
             begin();
         } catch (RestException refused) {
             refuse(refused);

@@ -85,6 +85,11 @@ public final class GroupCalls {
                 .getEpoch();
     }
 
+    /** Whether this node has been cut off from the metadata group for longer than it may trust old credentials. */
+    public boolean isMetadataTooStale() {
+        return router.credentials().users().stalenessLimit().isExceededByMetadata();
+    }
+
     public boolean exists(String group) {
         return topology().findGroup(GroupId.parse(group)).isPresent();
     }

@@ -110,6 +110,11 @@ public final class RecordStore implements AutoCloseable {
                 && follower.mayHaveRecords();
     }
 
+    /** Whether the copy is older than the operator allows for letting anyone in. */
+    public boolean isTooStale() {
+        return groups.isMetadataTooStale();
+    }
+
     public Timeline timeline() {
         return cache.timeline();
     }

@@ -67,7 +67,7 @@ final class Items {
             return;
         }
         ByteReader in = new ByteReader(Bytes.of(at.array(), at.at(), at.remaining()));
-        for (int i = 0; i < items && in.u8() == CommandCodec.COMMAND; i++) {
+        for (int i = 0; i < items && CommandCodec.readKind(in) == CommandCodec.COMMAND; i++) {
             int database = (int) in.varint();
             int number = in.u8();
             if (database < 0
@@ -126,6 +126,9 @@ final class Items {
         long unitsBefore = keys.workUnits();
         boolean isFull = keys.budget().isExhausted();
         Reply refusal = keys.auxiliary().databases().isWritable(database) ? null : refusalOf(item, database);
+        if (refusal == null && keys.auxiliary().databases().isRotatedSince(database, reader.tokenGeneration())) {
+            refusal = Errors.TOKEN_ROTATED;
+        }
         if (refusal == null && isRestoring && !passesRestore(item)) {
             refusal = Errors.DATABASE_RESTORING;
         }

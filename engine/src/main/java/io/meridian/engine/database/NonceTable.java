@@ -21,6 +21,9 @@ public final class NonceTable {
     /** How far a signature's creation time may be behind a node's clock. */
     public static final long WINDOW_SECONDS = 60;
 
+    /** How far a signature's creation time may be ahead of a node's clock. */
+    public static final long AHEAD_SECONDS = 10;
+
     /** Enough for 1,600 requests a second with the whole window, and for 9,000 with the shortest. */
     static final int SIGNATURES_MAX = 100_000;
 
@@ -64,6 +67,14 @@ public final class NonceTable {
     /** Creates an empty table, whose signatures are charged to the account. */
     public NonceTable(MemoryAccount memory) {
         this.memory = memory;
+    }
+
+    /**
+     * The latest creation time of a signature that may have been used before a failover began. The new epoch refuses
+     * all up to this one.
+     */
+    public static long lastSecondBefore(long failoverMillis) {
+        return failoverMillis / 1_000 + AHEAD_SECONDS;
     }
 
     /**

@@ -42,6 +42,12 @@ public final class OpenDatabases {
         return copies.get(id);
     }
 
+    /** Whether a database's tokens are of a later generation than this; false for a negative one. */
+    public boolean isRotatedSince(int id, long tokenGeneration) {
+        DatabaseCopy copy = tokenGeneration < 0 ? null : copies.get(id);
+        return copy != null && copy.tokenGeneration() > tokenGeneration;
+    }
+
     public boolean isDropped(int id) {
         return id >= 0 && dropped.get(id);
     }

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
@@ -44,6 +45,7 @@ public final class CommandBatch {
     private long ackedBelow;
     private int featureLevel;
     private boolean addsNothing = true;
+    private boolean hasSigned;
     private boolean timesAll;
     private boolean isTraced;
     private long epoch;
@@ -82,6 +84,7 @@ public final class CommandBatch {
         batch.writes = writes;
         batch.featureLevel = received.featureLevel();
         batch.addsNothing = received.addsNothing();
+        batch.hasSigned = received.hasSigned();
         return batch;
     }
 
@@ -173,6 +176,20 @@ public final class CommandBatch {
 
     public long sequence() {
         return sequence;
+    }
+
+    /** Whether it has a write of a signed request, and so may be applied only in the epoch that recorded that. */
+    public boolean hasSigned() {
+        return hasSigned;
+    }
+
+    /** Appends the provenance of the write or transaction that the caller appends next, if that has one. */
+    public void provenance(@Nullable Provenance provenance) {
+        if (provenance != null) {
+            CommandCodec.writeProvenance(bytes, provenance);
+            featureLevel = Math.max(featureLevel, FeatureLevels.LEVEL_3);
+            hasSigned |= provenance.signedSeconds() != Provenance.NONE;
+        }
     }
 
     /** Appends a write that has already been parsed. */
@@ -270,6 +287,7 @@ public final class CommandBatch {
         copy.writes = writes;
         copy.featureLevel = featureLevel;
         copy.addsNothing = addsNothing;
+        copy.hasSigned = hasSigned;
         return copy;
     }
 

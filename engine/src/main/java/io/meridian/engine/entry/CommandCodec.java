@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes the items of a batch.
  *
  * <pre>
- * item        = command | transaction | idempotent
+ * item        = provenance? (command | transaction | idempotent)
+ * provenance  = 3 tokenGeneration+1:varint signedSeconds+1:varint
  * command     = 0 database:varint number:u8 args
  * transaction = 1 database:varint parts
  * idempotent  = 2 database:varint key:bytes content:i64 memoryBytesMax:i64 parts
@@ -37,6 +38,9 @@ public final class CommandCodec {
     /** The item kind of a transaction with an idempotency key. */
     static final int IDEMPOTENT = 2;
 
+    /** Starts the {@link Provenance} that precedes an item. */
+    static final int PROVENANCE = 3;
+
     /** Replaces the database number of a queued command that was rejected. */
     private static final int REFUSED = 255;
 
@@ -45,6 +49,40 @@ public final class CommandCodec {
     /** An upper bound on the encoded size of a single command. */
     public static int sizeOf(Args args) {
         return args.byteCount() + 8 + 5 * args.count() + args.attached().length();
+    }
+
+    static void writeProvenance(ByteWriter out, Provenance provenance) {
+        out.u8(PROVENANCE);
+        out.varint(provenance.tokenGeneration() + 1);
+        out.varint(provenance.signedSeconds() + 1);
+    }
+
+    /** Reads the kind of the next item, and skips its provenance. */
+    public static int readKind(ByteReader in) {
+        int kind = in.u8();
+        if (kind != PROVENANCE) {
+            return kind;
+        }
+        var _ = in.varint();
+        var _ = in.varint();
+        return in.u8();
+    }
+
+    /** The {@link Provenance#signedSeconds} of an encoded item. */
+    public static long signedSecondsOf(Bytes item) {
+        ByteReader in = new ByteReader(item);
+        if (item.isEmpty() || in.u8() != PROVENANCE) {
+            return Provenance.NONE;
+        }
+        var _ = in.varint();
+        return in.varint() - 1;
+    }
+
+    /** An encoded item from its kind on. */
+    public static Bytes withoutProvenance(Bytes item) {
+        ByteReader in = new ByteReader(item);
+        var _ = readKind(in);
+        return Bytes.of(in.array(), in.at() - 1, in.remaining() + 1);
     }
 
     static void writeCommand(ByteWriter out, int database, int number, Args args) {
@@ -94,7 +132,9 @@ public final class CommandCodec {
         ByteReader in = new ByteReader(items);
         ItemReader reader = new ItemReader();
         while (in.remaining() > 0) {
+            int start = in.at();
             ItemReader.Content item = reader.next(in);
+            out.raw(in.array(), start, reader.provenanceBytes());
             int database = reader.database();
             boolean full = isFull.test(database);
             switch (item) {

@@ -10,6 +10,9 @@ import io.meridian.engine.keyspace.GroupKeys;
 public final class ItemReader {
     private final Line line = new Line();
     private int database;
+    private int provenanceBytes;
+    private long tokenGeneration = Provenance.NONE;
+    private long signedSeconds = Provenance.NONE;
 
     /** A decoded item: a single command or a transaction. */
     public sealed interface Content permits Line, Transaction {}
@@ -35,7 +38,18 @@ public final class ItemReader {
      * kind.
      */
     public Content next(ByteReader in) {
+        int start = in.at();
         int kind = in.u8();
+        if (kind == CommandCodec.PROVENANCE) {
+            tokenGeneration = in.varint() - 1;
+            signedSeconds = in.varint() - 1;
+            provenanceBytes = in.at() - start;
+            kind = in.u8();
+        } else {
+            tokenGeneration = Provenance.NONE;
+            signedSeconds = Provenance.NONE;
+            provenanceBytes = 0;
+        }
         return switch (kind) {
             case CommandCodec.COMMAND -> {
                 database = database(in);
@@ -58,6 +72,21 @@ public final class ItemReader {
     /** The database of the last item read. */
     public int database() {
         return database;
+    }
+
+    /** The length of the {@link Provenance} with which the last item starts; 0 if it has none. */
+    public int provenanceBytes() {
+        return provenanceBytes;
+    }
+
+    /** See {@link Provenance#tokenGeneration}. */
+    public long tokenGeneration() {
+        return tokenGeneration;
+    }
+
+    /** See {@link Provenance#signedSeconds}. */
+    public long signedSeconds() {
+        return signedSeconds;
     }
 
     private static int database(ByteReader in) {

@@ -4,6 +4,7 @@ package io.meridian.engine.entry;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class ReceivedWrites {
     private final List<CommandBatch.Item> items = new ArrayList<>();
     private int featureLevel;
     private boolean addsNothing = true;
+    private boolean hasSigned;
 
     /**
      * Parses the writes. Throws CorruptBytesException for invalid ones, and NewerVersionException if they need a newer
@@ -30,6 +32,10 @@ final class ReceivedWrites {
         ItemReader reader = new ItemReader();
         while (in.remaining() > 0) {
             add(reader.next(in), reader.database());
+            if (reader.provenanceBytes() > 0) {
+                featureLevel = Math.max(featureLevel, FeatureLevels.LEVEL_3);
+                hasSigned |= reader.signedSeconds() != Provenance.NONE;
+            }
         }
     }
 
@@ -41,6 +47,10 @@ final class ReceivedWrites {
     /** The feature level that the writes need. */
     int featureLevel() {
         return featureLevel;
+    }
+
+    boolean hasSigned() {
+        return hasSigned;
     }
 
     boolean addsNothing() {

@@ -23,6 +23,7 @@ public final class ActiveUsers {
     private final Catalog catalog;
     private final Set<Integer> preloaded;
     private final Map<Integer, DatabaseUsers> byDatabase = new ConcurrentHashMap<>();
+    private final StalenessLimit stalenessLimit = new StalenessLimit();
     // Without a router, the users are those of the catalog.
     private volatile Consumer<Database> activate = database -> byDatabase.putIfAbsent(database.id(), create(database));
     private volatile IntConsumer listener = _ -> {};
@@ -41,6 +42,10 @@ public final class ActiveUsers {
     public void attach(Consumer<Database> activator, IntConsumer changed) {
         activate = activator;
         listener = changed;
+    }
+
+    public StalenessLimit stalenessLimit() {
+        return stalenessLimit;
     }
 
     private DatabaseUsers create(Database database) {

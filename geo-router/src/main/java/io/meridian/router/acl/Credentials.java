@@ -273,12 +273,21 @@ public final class Credentials {
     private Optional<Access> lookUp(DatabaseUsers of, Bytes name, String digest, Optional<Consistency> level) {
         Access.Version version = of.version();
         DatabaseUsers.Snapshot now = of.current();
-        return Optional.ofNullable(now.all().get(name))
+        Optional<Access> found = Optional.ofNullable(now.all().get(name))
                 .filter(user ->
                         user.acceptsPassword(digest) && (!user.passwords().isEmpty() || of.isOpen()))
                 // Checked after the version was read, so that a later removal outdates the access.
                 .filter(_ -> catalog.find(of.id()).isPresent())
+                .filter(_ -> !isRotatedUpstream(of, name.toString()))
                 .map(_ -> access(version, digest, now, true, name, level));
+        if (found.isPresent() && users.stalenessLimit().isExceededBy(of)) {
+            throw new CommandException(StalenessLimit.EXCEEDED);
+        }
+        return found;
+    }
+
+    private static boolean isRotatedUpstream(DatabaseUsers of, String user) {
+        return of.hasMissedRotation() && of.database().hasUser(user);
     }
 
     /**
@@ -318,7 +327,8 @@ public final class Credentials {
 
     /**
      * The current form of an access after its database or the users changed. Empty if the database was removed, if the
-     * user's token was rotated, or if the user was deleted, even if the name was reused.
+     * user's token was rotated, if the user was deleted, even if the name was reused, or beyond the
+     * {@link StalenessLimit}.
      */
     public Optional<Access> renewed(Access before) {
         DatabaseUsers of = users.find(before.databaseId()).orElse(null);
@@ -327,7 +337,10 @@ public final class Credentials {
         }
         Access.Version version = of.version();
         DatabaseUsers.Snapshot now = of.current();
-        if (catalog.find(of.id()).isEmpty() || isRotated(before, now.database())) {
+        if (catalog.find(of.id()).isEmpty()
+                || isRotated(before, now.database())
+                || isRotatedUpstream(of, before.user())
+                || users.stalenessLimit().isExceededBy(of)) {
             return Optional.empty();
         }
         Bytes name = Bytes.of(before.user());

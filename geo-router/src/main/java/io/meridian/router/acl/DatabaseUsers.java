@@ -222,6 +222,21 @@ final class DatabaseUsers {
         return current;
     }
 
+    /** Whether the upstream has applied a rotation that this node's catalog lacks. */
+    boolean hasMissedRotation() {
+        GroupView from = followed;
+        return from != null
+                && upstreamView(from)
+                        .filter(view -> view.getTokenGeneration() > database().tokenGeneration())
+                        .isPresent();
+    }
+
+    /** An upper bound on the age of the group's state as this node knows it. */
+    long stalenessMillis() {
+        GroupView from = followed;
+        return from == null ? Long.MAX_VALUE : from.stalenessMillis();
+    }
+
     /** Counts one second of the wait for the leader's users. */
     synchronized void tick() {
         leaderWaitTicks = Math.max(0, leaderWaitTicks - 1);

@@ -16,9 +16,6 @@ import java.util.stream.Stream;
  * has lost. Safe for any thread.
  */
 public final class LostNonces {
-    /** How far a signature's creation time may be ahead of a node's clock. */
-    public static final long AHEAD_SECONDS = 10;
-
     private final NodeContext context;
     private final Layouts layouts;
     private final long startedNanos;
@@ -43,6 +40,6 @@ public final class LostNonces {
         return Stream.concat(Stream.of(layout.main()), layout.fences().stream().map(Layout.Fence::group))
                 .flatMap(name -> topology.findGroup(GroupId.parse(name)).stream())
                 .mapToLong(group -> group.lineage().getEpoch().getStartedMillis())
-                .anyMatch(millis -> createdSeconds <= TimeUnit.MILLISECONDS.toSeconds(millis) + AHEAD_SECONDS);
+                .anyMatch(millis -> createdSeconds <= NonceTable.lastSecondBefore(millis));
     }
 }

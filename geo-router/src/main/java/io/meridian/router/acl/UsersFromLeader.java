@@ -42,11 +42,16 @@ public final class UsersFromLeader {
         return ((Command.Read) commands.require(USERS_COMMAND)).parser().parse(USERS_COMMAND);
     }
 
-    /** Requests all users that are unavailable locally. Call about once a second; the answers arrive asynchronously. */
+    /**
+     * Requests all users that are unavailable locally, and has the clients checked again whose credentials may be
+     * outdated. Call about once a second; the answers arrive asynchronously.
+     */
     public void fetch() {
         for (DatabaseUsers users : active.all()) {
             users.tick();
-            if (users.revertToReplica()) {
+            if (users.revertToReplica()
+                    || users.hasMissedRotation()
+                    || active.stalenessLimit().isExceededBy(users)) {
                 active.changed(users);
             }
             if (active.exists(users.id()) && users.needsLeader()) {

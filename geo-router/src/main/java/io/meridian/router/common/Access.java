@@ -3,6 +3,7 @@ package io.meridian.router.common;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.Permissions;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import java.util.Optional;
@@ -46,6 +47,11 @@ public record Access(
     /** Whether neither the database nor its users have changed since the lookup; cheap enough for every command. */
     public boolean isCurrent() {
         return version.seen >= 0 && version.latest.get() == version.seen;
+    }
+
+    /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. */
+    public long tokenGeneration() {
+        return definition.isManaged() && definition.hasUser(user) ? definition.tokenGeneration() : Provenance.NONE;
     }
 
     /** The database's name. */

@@ -6,6 +6,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.notify.Effects.Effect;
@@ -268,7 +269,9 @@ public final class FeedSender {
             Command.Query query = keys -> {
                 Metering.RecordedUsage seen =
                         Metering.RecordedUsage.in(keys, Bytes.of(lastRequest.getNode()), lastRequest.getStart());
+                DatabaseCopy copy = keys.databases().find(database);
                 databaseView
+                        .setTokenGeneration(copy == null ? 0 : copy.tokenGeneration())
                         .setDay(seen.day())
                         .setToday(FeedWire.record(seen.today()))
                         .setReported(FeedWire.record(seen.reported()));

@@ -79,6 +79,7 @@ public final class ForwardClient implements Peers, AutoCloseable {
                         .setDatabase(read.database())
                         .setNumber(read.number())
                         .setArgs(Wire.args(read.args()))
+                        .setNextTokenGeneration(read.tokenGeneration() + 1)
                         .setLinearizable(read.linearizable())
                         .setMinIndex(read.minIndex())
                         .setIncarnation(read.incarnation())

@@ -20,6 +20,7 @@ import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.engine.entry.TimeAccounts;
+import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.metadata.Consistency;
 import io.meridian.proto.Answer;
@@ -238,8 +239,9 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             for (int position = 0; position < size; position++) {
                 if (next < request.getReadsCount() && request.getReads(next).getPosition() == position) {
                     PiggybackedRead read = request.getReads(next++);
-                    items.add(new CommandBatch.Item(
-                            read.getDatabase(), read.getNumber(), query(Wire.args(read.getArgs()))));
+                    Command.Query query = TokenCheck.around(
+                            query(Wire.args(read.getArgs())), read.getDatabase(), read.getNextTokenGeneration() - 1);
+                    items.add(new CommandBatch.Item(read.getDatabase(), read.getNumber(), query));
                 } else {
                     items.add(WRITE);
                 }
@@ -294,8 +296,10 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 return;
             }
             Args line = Wire.args(request.getArgs());
+            Command.Query query =
+                    TokenCheck.around(query(line), request.getDatabase(), request.getNextTokenGeneration() - 1);
             ForwardedReadCall reading = new ForwardedReadCall(
-                    id, new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query(line)));
+                    id, new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query));
             if (line.count() == 1
                     && line.isWord(0, "DBSIZE")
                     && replica.sleepers().mayCountExpired(request.getDatabase())) {

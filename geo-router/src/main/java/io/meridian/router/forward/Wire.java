@@ -17,6 +17,7 @@ import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.engine.entry.TimeAccounts;
+import io.meridian.engine.entry.TokenCheck;
 import io.meridian.proto.Answer;
 import io.meridian.proto.BatchRequest;
 import io.meridian.proto.Failure;
@@ -69,6 +70,7 @@ final class Wire {
                         .setPosition(position)
                         .setDatabase(item.database())
                         .setNumber(item.number())
+                        .setNextTokenGeneration(item.query() instanceof TokenCheck check ? check.generation() + 1 : 0)
                         .setArgs(args(reads.get(read++))));
             }
         }

@@ -5,7 +5,9 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.metadata.Consistency;
@@ -28,6 +30,8 @@ public final class CheckedQuery implements Query {
     // Null for a wrapped query: whoever runs it knows the staleness.
     private @Nullable Replica replica;
     private Consistency level = Consistency.EVENTUAL;
+    private int database;
+    private long tokenGeneration = Provenance.NONE;
     private boolean mustBeShort;
     private boolean isLong;
     private boolean isLocked;
@@ -60,6 +64,11 @@ public final class CheckedQuery implements Query {
         this.query = target;
         this.mustBeShort = mustBeShort;
         return this;
+    }
+
+    /** Makes the following queries behave like a {@link TokenCheck}, without allocating one. */
+    public void tokenGeneration(long generation) {
+        tokenGeneration = generation;
     }
 
     /** Sets whether the following queries are timed, see {@link #nanos}. */
@@ -121,6 +130,7 @@ public final class CheckedQuery implements Query {
     private @Nullable Reply execute(Replica source, int databaseId, int number, Query target, Consistency consistency) {
         query = target;
         replica = source;
+        database = databaseId;
         level = consistency;
         isLong = false;
         isTooStale = false;
@@ -171,6 +181,9 @@ public final class CheckedQuery implements Query {
             if (stalenessMillis == Long.MAX_VALUE) {
                 stalenessMillis = source.estimatedStalenessMillis();
             }
+        }
+        if (tokenGeneration != Provenance.NONE && keys.databases().isRotatedSince(database, tokenGeneration)) {
+            return Errors.TOKEN_ROTATED;
         }
         if (mustBeShort) {
             keys.requireShort();

@@ -4,12 +4,19 @@ package io.meridian.router.propose;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.route.GroupRoute;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The callbacks of a client whose commands are in an {@link ProposalBuffer}. Confined to the event loop. */
 public interface BatchClient {
+    /** What is logged with the write that the client is adding; null for nothing. */
+    default @Nullable Provenance provenance() {
+        return null;
+    }
+
     /** Whether the state at this index is older than the client's consistency level allows. */
     boolean hasSeenBeyond(GroupRoute route, long incarnation, long index);
 

@@ -37,6 +37,7 @@ final class InflightBatch {
     @Nullable
     List<SessionTraces.OpenTrace> traces;
 
+    private final long firstEpoch;
     final long deadlineNanos;
     // How long to wait for the answer to the latest send, even beyond the deadline.
     long answerDueNanos;
@@ -67,10 +68,16 @@ final class InflightBatch {
         }
     }
 
-    InflightBatch(CommandBatch batch, long deadlineNanos) {
+    InflightBatch(CommandBatch batch, long deadlineNanos, long epoch) {
         this.batch = batch;
+        this.firstEpoch = epoch;
         this.deadlineNanos = deadlineNanos;
         this.answerDueNanos = deadlineNanos;
+    }
+
+    /** A later epoch may have run a replay of a signed request, because it lacks the record of its signature. */
+    boolean mayBeSentIn(long epoch) {
+        return epoch == firstEpoch || !batch.hasSigned();
     }
 
     /** Acquires the budget for one more command. */

@@ -114,6 +114,7 @@ public final class ProposalBuffer {
         int size = CommandCodec.sizeOf(args);
         separateDeletions(spec.addsNothing());
         InflightBatch batch = batchFor(size);
+        batch.batch.provenance(client.provenance());
         batch.batch.write(database, number, spec, args);
         append(batch, client, sink, spec, size, size);
         if (wakesEarly && spec.has(Flag.ADDS_ELEMENTS) && blockedClients.isAny()) {
@@ -158,6 +159,7 @@ public final class ProposalBuffer {
             long heapBytes) {
         separateDeletions(addsNothing);
         InflightBatch batch = batchFor(size);
+        batch.batch.provenance(client.provenance());
         batch.batch.transaction(database, transaction, addsNothing);
         batch.reading.set(batch.sinks.size(), hasReads);
         append(batch, client, sink, spec, size, heapBytes);
@@ -219,8 +221,8 @@ public final class ProposalBuffer {
             batch = null;
         }
         if (batch == null) {
-            batch = new InflightBatch(
-                    new CommandBatch(origin, ++sequence), context.nanos() + context.requestTimeoutMillis() * 1_000_000);
+            long deadlineNanos = context.nanos() + context.requestTimeoutMillis() * 1_000_000;
+            batch = new InflightBatch(new CommandBatch(origin, ++sequence), deadlineNanos, route.epoch());
             open = batch;
             if (!flushScheduled) {
                 flushScheduled = true;
@@ -262,6 +264,12 @@ public final class ProposalBuffer {
     }
 
     private void send(InflightBatch batch) {
+        long epoch = route.epoch();
+        if (!batch.mayBeSentIn(epoch)) {
+            batch.reason = "the group has failed over";
+            expire(batch);
+            return;
+        }
         String target = route.leader().orElse("");
         if (target.isEmpty()) {
             var _ = route.failed(target, "");
@@ -279,7 +287,7 @@ public final class ProposalBuffer {
             batch.batch = batch.batch.without(batch.withdrawn);
         }
         batch.batch.attempt(attempt);
-        batch.batch.epoch(route.epoch());
+        batch.batch.epoch(epoch);
         batch.batch.timesAll(counters.timesAll());
         batch.batch.traced(batch.traces != null);
         batch.batch.ackedBelow(batches.getFirst().batch.sequence());

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
@@ -96,6 +97,7 @@ public interface Peers {
      * @param minIndex the index that must be applied for the read to run without a read index
      * @param incarnation the incarnation of that index, see {@link GroupView#minIndexOf}
      * @param args must not be modified
+     * @param tokenGeneration see {@link Provenance#tokenGeneration}
      */
     record ForwardedRead(
             String group,
@@ -106,8 +108,9 @@ public interface Peers {
             long minIndex,
             long incarnation,
             Args args,
-            UpstreamOptions options) {
-        /** Creates a read that does not wait for an index first. */
+            UpstreamOptions options,
+            long tokenGeneration) {
+        /** Creates a read that does not wait for an index first, and depends on no token. */
         public ForwardedRead(
                 String group,
                 long epoch,
@@ -117,7 +120,17 @@ public interface Peers {
                 long minIndex,
                 long incarnation,
                 Args args) {
-            this(group, epoch, database, number, linearizable, minIndex, incarnation, args, UpstreamOptions.NONE);
+            this(
+                    group,
+                    epoch,
+                    database,
+                    number,
+                    linearizable,
+                    minIndex,
+                    incarnation,
+                    args,
+                    UpstreamOptions.NONE,
+                    Provenance.NONE);
         }
 
         /** Creates a linearizable read that belongs to no session. */
@@ -133,7 +146,7 @@ public interface Peers {
      * @param isEventual whether a just-expired key may be reported as missing
      */
     record UpstreamOptions(long index, long timeoutMillis, boolean isEventual) {
-        static final UpstreamOptions NONE = new UpstreamOptions(0, 0, false);
+        public static final UpstreamOptions NONE = new UpstreamOptions(0, 0, false);
     }
 
     /** A batch's completion that can also receive a leader hint. */

@@ -4,6 +4,7 @@ package io.meridian.router.session;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
@@ -12,6 +13,7 @@ import io.meridian.engine.command.Denial.Reason;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Session;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.router.acl.AclLog;
 import io.meridian.router.acl.AclLog.Denied;
 import io.meridian.router.acl.Credentials;
@@ -66,6 +68,10 @@ public final class Login implements Session.Authentication, Multi.Guard {
     private final Subscriptions subscriptions;
     private final TrackedKeys tracking;
     private @Nullable Access access;
+    private long tokenGeneration = Provenance.NONE;
+    private long signedSeconds = Provenance.NONE;
+    // The last one that was needed, so that a write allocates none.
+    private Provenance provenance = new Provenance(Provenance.NONE, Provenance.NONE);
 
     // The deadline for a login that waits for its database; null while none waits.
     private @Nullable Long lookupDeadlineNanos;
@@ -132,6 +138,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
             var _ = transactions.get().unwatch();
         }
         access = now;
+        tokenGeneration = now == null ? Provenance.NONE : now.tokenGeneration();
 
         quota.enter(now == null ? Traffic.UNAUTHENTICATED : now.databaseId());
         clientState.authenticated(opened);
@@ -175,6 +182,7 @@ public final class Login implements Session.Authentication, Multi.Guard {
         // Keep the old access until the connection closes, because the subscriptions belong to its database.
         now.ifPresent(renewed -> {
             access = renewed;
+            tokenGeneration = renewed.tokenGeneration();
             clientState.renewed(renewed);
             consistency.defaultChanged(renewed.levelFor(frontend));
         });
@@ -223,6 +231,30 @@ public final class Login implements Session.Authentication, Multi.Guard {
 
     public Optional<Access> access() {
         return Optional.ofNullable(access);
+    }
+
+    /** See {@link Provenance#tokenGeneration}. */
+    long tokenGeneration() {
+        return tokenGeneration;
+    }
+
+    /** Sets {@link Provenance#signedSeconds} for the following writes. */
+    public void signed(long createdSeconds) {
+        signedSeconds = createdSeconds;
+    }
+
+    /** What is logged with the next write; null if there is nothing to log, or its group could not read it. */
+    @Nullable
+    Provenance provenance() {
+        // A managed database's groups have the level, even if this node is too stale to know that.
+        if (tokenGeneration == Provenance.NONE
+                && (signedSeconds == Provenance.NONE || route().view().featureLevel() < FeatureLevels.LEVEL_3)) {
+            return null;
+        }
+        if (provenance.tokenGeneration() != tokenGeneration || provenance.signedSeconds() != signedSeconds) {
+            provenance = new Provenance(tokenGeneration, signedSeconds);
+        }
+        return provenance;
     }
 
     /** See {@link Routing#current}. */

@@ -7,6 +7,7 @@ import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.TokenCheck;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
@@ -57,6 +58,7 @@ final class PendingRead {
     private final LongReads longReads;
     private final Reads reads;
     private final Request request;
+    private final long tokenGeneration;
     private final GroupRoute route;
     private final LeaderCall leader;
     private final SessionTraces.@Nullable OpenTrace trace;
@@ -113,6 +115,7 @@ final class PendingRead {
         this.peers = groups.peers();
         this.longReads = groups.longReads();
         this.request = request;
+        this.tokenGeneration = reads.tokenGeneration();
         this.trace = trace;
         this.route = request.route();
         this.leader = new LeaderCall(groups.leaderCalls(), route, BACKOFF, this::readRemotely);
@@ -225,7 +228,8 @@ final class PendingRead {
     }
 
     private LocalRead localRead(Replica own) {
-        return new LocalRead(longReads, own, request.databaseId(), request.number(), request.query());
+        Query query = TokenCheck.around(request.query(), request.databaseId(), tokenGeneration);
+        return new LocalRead(longReads, own, request.databaseId(), request.number(), query);
     }
 
     /**
@@ -325,7 +329,8 @@ final class PendingRead {
                 new Peers.UpstreamOptions(
                         Math.max(minIndex, remote.awaitedIndex()),
                         context.localWaitMillis(),
-                        request.level().isEventual()));
+                        request.level().isEventual()),
+                tokenGeneration);
         peers.read(status.upstream(), read, callback);
         return true;
     }
@@ -359,7 +364,9 @@ final class PendingRead {
                     request.level().limitsStaleness() || isUnsettled,
                     min.index(),
                     min.incarnation(),
-                    request.args());
+                    request.args(),
+                    Peers.UpstreamOptions.NONE,
+                    tokenGeneration);
             peers.read(node, read, callback);
         }
     }

@@ -433,6 +433,7 @@ public final class Reads {
         }
         int number = clientState.selected();
         checkedQuery.reuseStaleness(readIteration == loop.iteration() && readGroup == route.ordinal());
+        checkedQuery.tokenGeneration(login.tokenGeneration());
         readIteration = loop.iteration();
         readGroup = route.ordinal();
         Reply reply = checkedQuery.runShort(replica, login.databaseId(), number, query, level);
@@ -484,6 +485,10 @@ public final class Reads {
         long index = replica.visibleIndex(login.databaseId());
         minIndexes().recordLocalRead(route, replica.incarnation(), index);
         return index;
+    }
+
+    long tokenGeneration() {
+        return login.tokenGeneration();
     }
 
     MinIndexes minIndexes() {

@@ -6,6 +6,8 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.entry.Provenance;
+import io.meridian.engine.entry.TokenCheck;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
@@ -30,6 +32,7 @@ import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,7 +200,8 @@ public final class Writes implements BatchClient {
             return false;
         }
         Args kept = args.retained();
-        Command.Query query = routing.current().parse(read.parser(), kept);
+        Command.Query query = TokenCheck.around(
+                routing.current().parse(read.parser(), kept), login.databaseId(), login.tokenGeneration());
         order.piggybackedRead();
         proposalBuffer().read(this, sink, login.databaseId(), clientState.selected(), read.spec(), query, kept);
         trace();
@@ -219,6 +223,11 @@ public final class Writes implements BatchClient {
             order.acknowledged(false);
         }
         return isWithdrawn;
+    }
+
+    @Override
+    public @Nullable Provenance provenance() {
+        return login.provenance();
     }
 
     @Override

@@ -144,6 +144,10 @@ public final class ApiDispatcher {
                 throw ApiErrors.unavailable(
                         "this node's records are from before a failover, and it cannot reach the metadata group");
             }
+            if (!isCurrent && store.isTooStale()) {
+                throw ApiErrors.unavailable("this node has not reached the metadata group for longer than"
+                        + " timeouts.stale-credentials, and cannot tell whether the key is still valid");
+            }
             return isCurrent;
         }
         store.sync();

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class SleepGate implements Sleepers {
     private final ExpiryWaits expiry;
     private final Batcher batcher;
     private final LongFunction<@Nullable String> refusal;
+    private final LongSupplier ownEpoch;
 
     // By origin: completes once its last parked batch has been passed on.
     private final Map<Long, CompletableFuture<?>> parked = new ConcurrentHashMap<>();
@@ -46,13 +48,15 @@ public final class SleepGate implements Sleepers {
             ReplicaSleep sleep,
             ExpiryWaits expiry,
             Batcher batcher,
-            LongFunction<@Nullable String> refusal) {
+            LongFunction<@Nullable String> refusal,
+            LongSupplier ownEpoch) {
         this.context = context;
         this.commands = context.commands();
         this.sleep = sleep;
         this.expiry = expiry;
         this.batcher = batcher;
         this.refusal = refusal;
+        this.ownEpoch = ownEpoch;
     }
 
     @Override
@@ -107,12 +111,18 @@ public final class SleepGate implements Sleepers {
                 : Set.of();
         CompletableFuture<?> before = parked.isEmpty() ? null : parked.get(batch.origin());
         if (before == null && needed.isEmpty()) {
-            batcher.submit(waiting, refusal.apply(batch.epoch()));
+            batcher.submit(waiting, refusalOf(batch, batch.epoch()));
         } else if (parkedBytes.get() >= context.tuning().waitingBytesMax()) {
             batcher.submit(waiting, "busy");
         } else {
             park(waiting, needed, before == null ? AWAKE : before);
         }
+    }
+
+    private @Nullable String refusalOf(CommandBatch batch, long epoch) {
+        return batch.hasSigned() && epoch < ownEpoch.getAsLong()
+                ? "the signature was recorded before a failover"
+                : refusal.apply(epoch);
     }
 
     private void park(PendingBatch waiting, Set<Integer> needed, CompletableFuture<?> before) {
@@ -134,7 +144,7 @@ public final class SleepGate implements Sleepers {
         CompletableFuture<?> passed = ready.thenRun(() -> {
             parkedBytes.addAndGet(-waiting.bytes);
             Callbacks.run(() -> batcher.submit(
-                    failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusal.apply(epoch)));
+                    failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusalOf(batch, epoch)));
         });
         parked.put(batch.origin(), passed);
         var _ = passed.whenComplete((_, _) -> parked.remove(batch.origin(), passed));

@@ -146,7 +146,7 @@ public final class RestErrors {
      * for an idempotency key that another request has used, and otherwise 400.
      */
     public static HttpResponseStatus statusOf(Reply.Failure failure) {
-        if (failure.equals(UNAUTHORIZED)) {
+        if (failure.equals(UNAUTHORIZED) || failure.equals(Errors.TOKEN_ROTATED)) {
             return HttpResponseStatus.UNAUTHORIZED;
         }
         if (failure.equals(Errors.IDEMPOTENCY_KEY_REUSED)) {

@@ -10,7 +10,6 @@ import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.router.Router;
-import io.meridian.router.acl.LostNonces;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -129,9 +128,9 @@ public final class SignatureVerifier {
     }
 
     private static void checkAge(long created, long expires, long now) throws RestException {
-        if (created < now - NonceTable.WINDOW_SECONDS || created > now + LostNonces.AHEAD_SECONDS) {
+        if (created < now - NonceTable.WINDOW_SECONDS || created > now + NonceTable.AHEAD_SECONDS) {
             throw invalid("created must be within " + NonceTable.WINDOW_SECONDS + " seconds before and "
-                    + LostNonces.AHEAD_SECONDS + " after the server's time, " + now + " (" + Instant.ofEpochSecond(now)
+                    + NonceTable.AHEAD_SECONDS + " after the server's time, " + now + " (" + Instant.ofEpochSecond(now)
                     + ")");
         }
         if (now > expires) {

@@ -273,6 +273,12 @@ final class Settings {
                     "How long a session read waits for this node to catch up before it is forwarded "
                             + "to the home region.")
             .withAlias("session-patience");
+    static final Setting<Duration> STALE_CREDENTIALS = Setting.optional(
+            "timeouts.stale-credentials",
+            SettingType.duration("5s", "7d"),
+            "How long a node that is [cut off](access.md#a-node-that-is-cut-off) accepts the tokens, passwords and "
+                    + "API keys that it last knew. After that it serves no local reads either. If unset, there is "
+                    + "no limit.");
 
     static final Setting<Duration> ELECTION_TIMEOUT = withDefault(
                     "raft.election-timeout",
@@ -445,6 +451,7 @@ final class Settings {
                             IDLE_HTTP,
                             SHUTDOWN,
                             SESSION_WAIT,
+                            STALE_CREDENTIALS,
                             ELECTION_TIMEOUT,
                             SNAPSHOT_INTERVAL,
                             SNAPSHOT_LOG_BYTES,

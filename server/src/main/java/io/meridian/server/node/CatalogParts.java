@@ -42,6 +42,9 @@ public final class CatalogParts implements AutoCloseable {
                 config.limits().maxMemoryPolicy());
         settings.tokenKey()
                 .ifPresent(key -> router.credentials().signed().enable(new SigningKeys(key, config.cluster())));
+        config.timeouts()
+                .staleCredentials()
+                .ifPresent(router.credentials().users().stalenessLimit()::set);
         this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +57,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, UnaryOperator<String>> edits = new ConcurrentHashMap<>();
     private final TransportThreads peerThreads;
     private final EventLoops loops = EventLoops.start(THREADS);
+    private final Set<Set<String>> cutRegions = ConcurrentHashMap.newKeySet();
     private volatile long oneWayNanos;
 
     private LocalCluster(ClusterPlan plan, Path folder) {
@@ -186,7 +188,14 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private LinkDelay delay() {
-        return (from, to) -> region(from).equals(region(to)) ? 0 : oneWayNanos;
+        return (from, to) -> {
+            if (region(from).equals(region(to))) {
+                return 0;
+            }
+            return !cutRegions.isEmpty() && cutRegions.contains(Set.of(region(from), region(to)))
+                    ? TimeUnit.HOURS.toNanos(1)
+                    : oneWayNanos;
+        };
     }
 
     private static String region(String node) {
@@ -266,6 +275,16 @@ public final class LocalCluster implements AutoCloseable {
     /** Sets the round-trip time between regions for subsequent messages. */
     public void roundTripMillis(long millis) {
         oneWayNanos = TimeUnit.MILLISECONDS.toNanos(millis) / 2;
+    }
+
+    /** Holds back all further messages between two regions. */
+    public void cut(String region, String other) {
+        cutRegions.add(Set.of(region, other));
+    }
+
+    /** Ends all cuts for new connections. The old ones stay stuck until one of their nodes restarts. */
+    public void endCuts() {
+        cutRegions.clear();
     }
 
     /** Shuts a node down gracefully. */
