@@ -28,6 +28,7 @@ import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.memory.MemoryRules;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
+import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftSettings;
 import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.time.NodeClock;
@@ -138,6 +139,7 @@ public final class Store implements AutoCloseable {
                 environment.random(),
                 transport,
                 channels,
+                new PollChannels(channels, clock::nanos),
                 disk,
                 memory,
                 walkMemory,
@@ -483,6 +485,7 @@ public final class Store implements AutoCloseable {
         transport.requireLevel(level, commands.levels().versionOf(level));
         requiredLevel = level;
         Callbacks.run(probe::probe);
+        Callbacks.run(context.polls()::tick);
         if (hasDiskWork) {
             diskWork.runSoon();
         }
@@ -534,6 +537,7 @@ public final class Store implements AutoCloseable {
             diskWork.close();
             spaceWork.close();
             probe.close();
+            context.polls().close();
             environment.background().shutdown();
         } finally {
             close(lockFile);

@@ -313,6 +313,12 @@ public final class StoreCluster implements AutoCloseable {
         });
     }
 
+    /** Makes the other nodes look for the node at another local port. */
+    public void redirect(String name, int port) {
+        ports.put(name, port);
+        books.values().forEach(book -> book.put(name, HOST, port));
+    }
+
     /** Cuts all links to and from the node. */
     void isolate(String name) {
         cut(name);
@@ -327,9 +333,7 @@ public final class StoreCluster implements AutoCloseable {
 
     /** Restores all links to and from the node. */
     public void heal(String name) {
-        int port = running(name).server().port();
-        ports.put(name, port);
-        books.values().forEach(book -> book.put(name, HOST, port));
+        redirect(name, running(name).server().port());
         healOutbound(name);
     }
 

@@ -7,6 +7,7 @@ import io.meridian.store.memory.MemoryBudget;
 import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
+import io.meridian.store.peer.PollChannels;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
@@ -33,6 +34,7 @@ public record StoreContext(
         RandomGenerator random,
         PeerTransport transport,
         PeerChannels channels,
+        PollChannels polls,
         DiskSpace disk,
         MemoryBudget memory,
         WalkBudget walkMemory,

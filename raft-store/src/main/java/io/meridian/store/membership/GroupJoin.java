@@ -61,7 +61,8 @@ public final class GroupJoin {
             LearnerCopies copies,
             Consumer<String> whenReplaced) {
         this.self = context.transport().self();
-        this.joinClient = new JoinClient(self, context.channels(), configuration, folder, context.clock());
+        this.joinClient =
+                new JoinClient(self, context.channels(), context.polls(), configuration, folder, context.clock());
         Membership membership = configuration.desired();
         this.group = membership.group();
         this.configuration = configuration;
@@ -159,7 +160,7 @@ public final class GroupJoin {
         } else if ((!hasJoined || (wanted.version() > 0 && freshness.stalenessNanos() > STALE_NANOS))
                 && joinClient.tryStartRound()) {
             // The leader knows whether this replica is a member, and admits it when it should be.
-            joinClient.send(mayLead(wanted), false, this::answered);
+            joinClient.poll(mayLead(wanted), this::answered);
         }
     }
 

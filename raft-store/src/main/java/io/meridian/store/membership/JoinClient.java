@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.membership;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -10,12 +11,14 @@ import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
+import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.time.NodeClock;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ public final class JoinClient {
     private final PeerIdentity self;
     private final NodeClock nodeClock;
     private final PeerChannels channels;
+    private final PollChannels polls;
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
     private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
@@ -54,11 +58,13 @@ public final class JoinClient {
     JoinClient(
             PeerIdentity self,
             PeerChannels channels,
+            PollChannels polls,
             RaftConfiguration configuration,
             ReplicaFolder folder,
             NodeClock nodeClock) {
         this.self = self;
         this.channels = channels;
+        this.polls = polls;
         this.configuration = configuration;
         this.folder = folder;
         this.nodeClock = nodeClock;
@@ -78,19 +84,43 @@ public final class JoinClient {
         askedNanos = nodeClock.nanos() - INTERVAL_NANOS;
     }
 
-    /** Sends a request to each of the nodes that has none outstanding. */
+    /**
+     * Sends a request to each of the nodes that has none outstanding. Each uses a new connection, so that a failure
+     * shows that the node cannot be reached now.
+     */
     void send(Collection<String> nodes, boolean toRemember, Listener listener) {
         for (String node : nodes) {
-            if (outstanding.add(node)) {
-                send(node, toRemember, listener);
+            if (!outstanding.add(node)) {
+                continue;
+            }
+            JoinRequest request = requestTo(node, toRemember);
+            ManagedChannel channel = channels.open(node, ANSWER_BYTES_MAX).orElse(null);
+            if (channel == null) {
+                listener.failed(node, request, Status.UNAVAILABLE.withDescription("no connection can be made"));
+                outstanding.remove(node);
+            } else {
+                call(channel, node, request, listener, _ -> channel.shutdownNow());
             }
         }
     }
 
-    private void send(String node, boolean toRemember, Listener listener) {
+    /** Like {@link #send}, but over the connections that all replicas of the node share. */
+    void poll(Collection<String> nodes, Listener listener) {
+        for (String node : nodes) {
+            if (outstanding.add(node)) {
+                call(polls.to(node), node, requestTo(node, false), listener, status -> {
+                    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                        polls.answered(node);
+                    }
+                });
+            }
+        }
+    }
+
+    private JoinRequest requestTo(String node, boolean toRemember) {
         // Read before the directory id, which is assigned before the epoch is entered.
         long epoch = folder.epoch();
-        JoinRequest joinRequest = JoinRequest.newBuilder()
+        return JoinRequest.newBuilder()
                 .setHello(self.helloTo(node))
                 .setGroup(configuration.desired().group())
                 .setReplica(folder.replicaId())
@@ -99,31 +129,33 @@ public final class JoinClient {
                 .setEpoch(epoch)
                 .setVersion(configuration.desired().version())
                 .build();
-        ManagedChannel channel = channels.open(node, ANSWER_BYTES_MAX).orElse(null);
-        if (channel == null) {
-            listener.failed(node, joinRequest, Status.UNAVAILABLE.withDescription("no connection can be made"));
-            outstanding.remove(node);
-            return;
-        }
+    }
+
+    private void call(Channel channel, String node, JoinRequest request, Listener listener, Consumer<Status> onEnd) {
         StorePeerGrpc.newStub(channel)
                 .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-                .introduce(joinRequest, new StreamObserver<>() {
+                .introduce(request, new StreamObserver<>() {
                     @Override
                     public void onNext(JoinResponse answer) {
-                        listener.answered(node, joinRequest, answer);
+                        listener.answered(node, request, answer);
                     }
 
                     @Override
                     public void onError(Throwable failed) {
                         LOG.debug("the join request to node {} failed: {}", node, failed.toString());
-                        listener.failed(node, joinRequest, Status.fromThrowable(failed));
-                        onCompleted();
+                        Status status = Status.fromThrowable(failed);
+                        listener.failed(node, request, status);
+                        end(status);
                     }
 
                     @Override
                     public void onCompleted() {
+                        end(Status.OK);
+                    }
+
+                    private void end(Status status) {
                         outstanding.remove(node);
-                        channel.shutdownNow();
+                        onEnd.accept(status);
                     }
                 });
     }

@@ -8,6 +8,7 @@ import io.meridian.store.identity.ClusterIdentity;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -49,6 +50,15 @@ public final class PeerChannels {
         return self.clusterIdentity();
     }
 
+    PeerAddresses addresses() {
+        return addresses;
+    }
+
+    /** How long a stream may leave all its requests unanswered before it is reopened. */
+    public Duration silence() {
+        return options.silence();
+    }
+
     /**
      * Opens a channel to the peer's current address; empty if that is unknown. The caller must shut it down.
      *
@@ -74,7 +84,8 @@ public final class PeerChannels {
                 .withOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
                 .disableRetry()
-                .intercept(PeerGuard.helloInterceptor(self, peer), new CallErrors(tls.isPresent()))
+                .intercept(
+                        PeerGuard.helloInterceptor(self, peer), new CallErrors(tls.isPresent()), new DetachedStreams())
                 .proxyDetector(_ -> null) // nodes connect directly, ignoring any proxy settings
                 .keepAliveTime(options.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(options.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -75,6 +75,17 @@ public final class PersistentChannels implements AutoCloseable {
         return channel;
     }
 
+    /** Cancels the calls to a node, and closes the connection. The next call opens another. */
+    void disconnect(String node) {
+        Opened last;
+        synchronized (this) {
+            last = opened.remove(node);
+        }
+        if (last != null) {
+            last.channel().shutdownNow();
+        }
+    }
+
     /** Cancels all calls; later ones fail. */
     @Override
     public void close() {

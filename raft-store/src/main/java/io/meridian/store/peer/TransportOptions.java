@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * @param messageBytesMax the longest message; it must fit a 64 MiB entry plus those before it in the same request
  * @param queuedBytesMax the bytes queued on one stream; one message is always accepted if the queue is empty
- * @param handshake how long a connection may take until its stream is welcomed
+ * @param handshake how long a connection may take until its stream is welcomed; twice that if the peer has
+ *     accepted the connection by then
  * @param silence how long a stream whose calls time out may receive nothing before it is reopened
  * @param backoffMin the delay before the first reconnect
  * @param backoffMax the longest delay between reconnects

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends staleness probes to one leader node over a long-lived stream, which is reopened when it breaks. */
+/** Sends staleness probes to one leader node over a stream that is reopened when it breaks or falls silent. */
 public final class ProbeLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeLink.class);
     private static final int ANSWER_BYTES_MAX = 1 << 20;
@@ -73,8 +73,10 @@ public final class ProbeLink implements AutoCloseable {
             question.setHello(self.helloTo(node));
         }
         if (open.unanswered.size() >= UNANSWERED_MAX) {
-            // The node is paused or the link is dead, so any later answers would be useless.
-            closeChannel();
+            // A node that still answers is only slow, and a new connection would make it slower.
+            if (clock.nanos() - open.heardNanos > channels.silence().toNanos()) {
+                closeChannel();
+            }
             return;
         }
         ClockOffset distance = open.distance;
@@ -129,6 +131,8 @@ public final class ProbeLink implements AutoCloseable {
         private final ManagedChannel channel;
         private final Map<Long, SentProbe> unanswered = new ConcurrentHashMap<>();
         private volatile boolean isBroken;
+        // When the last answer arrived, or else when the stream was opened.
+        private volatile long heardNanos = clock.nanos();
         // Null until the first answer.
         private volatile @Nullable ClockOffset distance;
         private @Nullable StreamObserver<FreshnessQuestion> questions;
@@ -139,6 +143,7 @@ public final class ProbeLink implements AutoCloseable {
 
         @Override
         public void onNext(FreshnessAnswer answer) {
+            heardNanos = clock.nanos();
             SentProbe asked = unanswered.remove(answer.getNumber());
             if (asked != null) {
                 ClockOffset measured =

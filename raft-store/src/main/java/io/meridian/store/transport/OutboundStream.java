@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -24,6 +25,7 @@ import io.meridian.store.wire.FrameReader;
 import io.meridian.store.wire.FrameWriter;
 import io.meridian.store.wire.Frames;
 import io.meridian.store.wire.TransportCounters;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,11 +88,21 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
                 .setHello(self.helloTo(peer))
                 .setTrafficClass(trafficClass)
                 .build());
-        CoarseTimer.runAfter(options.handshake().toMillis(), () -> {
-            if (!isWelcomed) {
-                end(Status.DEADLINE_EXCEEDED.withDescription("no welcome in " + options.handshake()));
+        Duration timeout = options.handshake();
+        CoarseTimer.runAfter(timeout.toMillis(), () -> {
+            // A peer that has completed the HTTP/2 handshake is slow, not gone. Starting again would repeat its work.
+            if (!isWelcomed && channel.getState(false) == ConnectivityState.READY) {
+                CoarseTimer.runAfter(timeout.toMillis(), () -> requireWelcome(timeout.multipliedBy(2)));
+            } else {
+                requireWelcome(timeout);
             }
         });
+    }
+
+    private void requireWelcome(Duration waited) {
+        if (!isWelcomed) {
+            end(Status.DEADLINE_EXCEEDED.withDescription("no welcome in " + waited));
+        }
     }
 
     boolean isWelcomed() {

@@ -21,11 +21,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.meridian.store.peer.DedicatedLoops;
 import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.TransportOptions;
 import io.meridian.store.peer.TransportThreads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two transports, without Raft. */
@@ -143,6 +146,45 @@ class PeerTransportTest {
         assertThat(moved.port()).isNotEqualTo(b.port());
         eventually("a is connected again", () -> a.transport().isReady("b"));
         assertThat(call(a, "b", PING, 5_000).get(10, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
+    }
+
+    /** A node opens streams while it serves a peer's stream, whose gRPC context is cancelled when that one ends. */
+    @Test
+    void aStreamOutlivesTheCallDuringWhichItWasOpened() throws Exception {
+        TestPeers a = start("test", "a");
+        start("test", "b");
+        eventually("a is connected", () -> a.transport().isReady("b"));
+        long disconnects;
+        try (Context.CancellableContext served = Context.current().withCancellation()) {
+            served.run(() -> a.transport().reconnect("b", "the test asks for it"));
+            eventually("a is connected again", () -> a.transport().isReady("b"));
+            disconnects = a.transport().counters().disconnects();
+        }
+
+        assertThat(call(a, "b", PING, 60_000).get(60, TimeUnit.SECONDS)).isInstanceOf(ErrorResponse.class);
+        assertThat(a.transport().counters().disconnects()).isEqualTo(disconnects);
+    }
+
+    /** The peer's HTTP/2 settings arrive after one delay, and its welcome after three. */
+    @Test
+    @Tag("long")
+    void aSlowPeerThatHasAcceptedTheConnectionGetsMoreTimeForItsWelcome() throws Exception {
+        TransportOptions usual = TransportOptions.defaults();
+        TransportOptions options = new TransportOptions(
+                usual.messageBytesMax(),
+                usual.queuedBytesMax(),
+                Duration.ofSeconds(1),
+                usual.silence(),
+                usual.backoffMin(),
+                usual.backoffMax(),
+                usual.keepAlive(),
+                usual.keepAliveTimeout());
+        TestPeers a = TestPeers.start("test", "a", addresses, threads, options, (_, _) -> 400_000_000);
+        started.add(a);
+
+        start("test", "b");
+
+        eventually("a is connected", () -> a.transport().isReady("b"));
     }
 
     @Test

@@ -22,9 +22,19 @@ public record TestPeers(PeerTransport transport, PeerServer server) implements A
 
     public static TestPeers start(String cluster, String node, PeerAddresses addresses, TransportThreads threads)
             throws IOException {
+        return start(cluster, node, addresses, threads, TransportOptions.defaults(), LinkDelay.NONE);
+    }
+
+    static TestPeers start(
+            String cluster,
+            String node,
+            PeerAddresses addresses,
+            TransportThreads threads,
+            TransportOptions options,
+            LinkDelay delay)
+            throws IOException {
         PeerIdentity self = PeerIdentity.starting(cluster, node, 0, PeerSecret.NONE, TestPeers.LEVELS);
-        TransportOptions options = TransportOptions.defaults();
-        PeerChannels channels = new PeerChannels(self, addresses, threads, options, LinkDelay.NONE, Optional.empty());
+        PeerChannels channels = new PeerChannels(self, addresses, threads, options, delay, Optional.empty());
         PeerTransport transport = PeerTransport.open(self, addresses, channels, threads, options);
         PeerServer server = PeerServer.start(new PeerServer.Settings(
                 self,
