@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** The mover's access to the topology and to the other nodes' routers. Thread-safe. */
 public final class MoveCoordinator {
     /** How long beyond the requested pause a node holds commands before it assumes that the mover has died. */
-    private static final int HOLD_GRACE_MILLIS = 2_000;
+    public static final int HOLD_GRACE_MILLIS = 2_000;
 
     private final NodeId self;
     private final MetadataLoader loader;

@@ -13,6 +13,8 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.router.route.InternalProposer;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +28,23 @@ final class GroupSteps {
     private final int database;
     private @Nullable KeyOwnership ownership;
     private InternalProposer.@Nullable Result last;
+    private OptionalLong deadlineNanos = OptionalLong.empty();
 
     GroupSteps(InternalProposer proposer, String group, int database) {
         this.proposer = proposer;
         this.group = group;
         this.database = database;
+    }
+
+    /** Makes later steps and waits fail at this {@link System#nanoTime}; empty leaves only the request timeout. */
+    void deadline(OptionalLong nanos) {
+        deadlineNanos = nanos;
+    }
+
+    private long millisLeft() {
+        return deadlineNanos.isEmpty()
+                ? Long.MAX_VALUE
+                : TimeUnit.NANOSECONDS.toMillis(deadlineNanos.getAsLong() - System.nanoTime());
     }
 
     /** The group's key ownership after the last step. */
@@ -45,7 +59,7 @@ final class GroupSteps {
 
     /** Waits until the local replica has applied the last step. */
     void awaitAppliedLocally() throws InterruptedException {
-        if (!proposer.awaitAppliedLocally(Objects.requireNonNull(last))) {
+        if (!proposer.awaitAppliedLocally(Objects.requireNonNull(last), millisLeft())) {
             throw MoveException.retryable(
                     "this node's replica of group " + group + " is not catching up, or the group has been failed over");
         }
@@ -87,20 +101,39 @@ final class GroupSteps {
                 MoveCommands.line(Step.LEAVE, group, revision + 1, next))));
     }
 
+    /**
+     * Undoes a LEAVE, or makes the group reject it if it is still on its way. Never undoes another attempt's.
+     *
+     * @param before the ownership on which the LEAVE was based
+     * @param next the layout that it proposed, whose last fence identifies the attempt
+     */
+    void undoLeave(KeyOwnership before, Layout next) throws InterruptedException {
+        KeyOwnership now = query(before.layout());
+        if (now.equals(before)
+                || (now.stage() == KeyOwnership.Stage.LEFT && now.next().equals(next))) {
+            propose(Step.STAY, before.layout());
+        }
+    }
+
     void chunk(Bytes chunk, boolean isLast) throws InterruptedException {
         run(MoveCommands.line(ownership().revision(), chunk, isLast));
     }
 
     /** Deletes all keys that the group holds but does not serve. */
     void sweep() throws InterruptedException {
-        long revision = ownership().revision();
         while (ownership().stage() == KeyOwnership.Stage.SWEEPING) {
-            propose(Step.SWEEP, ownership().layout());
-            // Any mover may sweep, so the group does not check the revision. Later steps must not use another mover's
-            // revision.
-            if (ownership().revision() != revision) {
-                throw MoveException.retryable("another mover has advanced the move in group " + group);
-            }
+            confirm();
+        }
+    }
+
+    /** Checks that the group commits entries, and that no other mover has taken a step. Advances a pending sweep. */
+    void confirm() throws InterruptedException {
+        long revision = ownership().revision();
+        propose(Step.SWEEP, ownership().layout());
+        // Any mover may sweep, so the group does not check the revision. Later steps must not use another mover's
+        // revision.
+        if (ownership().revision() != revision) {
+            throw MoveException.retryable("another mover has advanced the move in group " + group);
         }
     }
 
@@ -110,7 +143,7 @@ final class GroupSteps {
 
     private InternalProposer.Result send(List<Args> lines) throws InterruptedException {
         try {
-            return proposer.run(group, database, lines);
+            return proposer.run(group, database, lines, millisLeft());
         } catch (TimeoutException unanswered) {
             throw MoveException.retryable(String.valueOf(unanswered.getMessage()));
         }

@@ -334,19 +334,16 @@ final class MoveAttempt {
 
         long startNanos = System.nanoTime();
         moves.hold(move, from, nodes);
+        KeyOwnership before = sourceSteps.ownership();
         // Includes the target's epoch, for requireSameTarget.
-        sourceSteps.propose(Step.LEAVE, to.with(targetSteps.entry()));
-        long leftMicros = source.agreedClockMicros();
-        sourceSteps.awaitAppliedLocally();
-        if (!source.isLive()) { // Another replica applied the step in that case, but the copy reads from this one.
-            throw MoveException.retryable("this node has dropped its replica of group " + move.getSource());
+        Layout leaving = to.with(targetSteps.entry());
+        try {
+            leaveAndCopyRest(leaving, source, target, copy);
+        } catch (RuntimeException failed) {
+            takeBack(before, leaving);
+            throw failed;
         }
-        // Checked again now that the source accepts no writes to these keys: its feature level may have risen.
-        requireLevel(source, target);
-        lastRoundNanos = OptionalLong.of(System.nanoTime());
-        copy.copyChanges();
-        // A key that was seen as expired must not reappear in a group whose clock is slightly behind.
-        TimeUnit.MICROSECONDS.sleep(Math.min(leftMicros - target.agreedClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000));
+        // From here on only the target knows whether it has opened, so a failure is left to settle.
         Layout next = to.with(sourceSteps.entry());
         targetSteps.propose(Step.OPEN, next.with(targetSteps.entry()));
         Layout opened = released(next.with(targetSteps.entry()));
@@ -356,6 +353,65 @@ final class MoveAttempt {
                 copy.keys(),
                 millisSince(startNanos));
         return opened;
+    }
+
+    /** Runs the part of the switch during which neither group serves the keys; throws if it takes too long. */
+    private void leaveAndCopyRest(Layout leaving, Replica source, Replica target, KeyCopier copy)
+            throws InterruptedException {
+        long limitMillis = (long) move.getPauseMillis() + MoveCoordinator.HOLD_GRACE_MILLIS;
+        deadline(OptionalLong.of(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis)));
+        try {
+            sourceSteps.propose(Step.LEAVE, leaving);
+            long leftMicros = source.agreedClockMicros();
+            sourceSteps.awaitAppliedLocally();
+            if (!source.isLive()) { // Another replica applied the step in that case, but the copy reads from this one.
+                throw MoveException.retryable("this node has dropped its replica of group " + move.getSource());
+            }
+            // Checked again now that the source accepts no writes to these keys: its feature level may have risen.
+            requireLevel(source, target);
+            lastRoundNanos = OptionalLong.of(System.nanoTime());
+            Layout.Fence beforeRound = targetSteps.entry();
+            copy.copyChanges();
+            if (targetSteps.entry().equals(beforeRound)) {
+                // Nothing was sent, and a target that is down must be noticed while the fence can still be undone.
+                targetSteps.confirm();
+            }
+            // A key that was seen as expired must not reappear in a group whose clock is slightly behind.
+            TimeUnit.MICROSECONDS.sleep(
+                    Math.min(leftMicros - target.agreedClockMicros(), CLOCK_OFFSET_MILLIS_MAX * 1_000));
+        } finally {
+            deadline(OptionalLong.empty());
+        }
+    }
+
+    private void deadline(OptionalLong nanos) {
+        sourceSteps.deadline(nanos);
+        targetSteps.deadline(nanos);
+    }
+
+    /**
+     * Makes the source serve the keys again without asking the target, which may be down. That is safe because only the
+     * attempt that fenced the source opens the target, and this one has not tried to.
+     *
+     * <p>Retries until the source answers or the move ends, even if this node no longer leads the target: no other
+     * node knows that the target is still closed.
+     */
+    private void takeBack(KeyOwnership before, Layout leaving) throws InterruptedException {
+        while (true) {
+            try {
+                sourceSteps.undoLeave(before, leaving);
+                moves.release(move, from);
+                return;
+            } catch (MoveException unanswered) {
+                if (moves.currentMove()
+                        .filter(now -> now.getSince() == move.getSince())
+                        .isEmpty()) {
+                    return;
+                }
+                moves.progress("returning the keys to their old group: " + unanswered.reason(), 0, 0);
+                Thread.sleep(BEHIND_MILLIS); // avoids spinning if this node has no route to the source
+            }
+        }
     }
 
     /**

@@ -69,8 +69,15 @@ public final class InternalProposer {
 
     /** Applies several writes in one entry, with no other write in between. Returns the last one's reply. */
     public Result run(String group, int database, List<Args> lines) throws InterruptedException, TimeoutException {
+        return run(group, database, lines, Long.MAX_VALUE);
+    }
+
+    /** The same, but also times out after this many milliseconds, even while it waits for a node's answer. */
+    public Result run(String group, int database, List<Args> lines, long limitMillis)
+            throws InterruptedException, TimeoutException {
         Applied applied = apply(
                 group,
+                limitMillis,
                 batch -> lines.forEach(line -> batch.write(
                         database, 0, context.commands().require(line).spec(), line)));
         return new Result(applied.replies().getLast(), applied.entry());
@@ -78,16 +85,17 @@ public final class InternalProposer {
 
     /** Applies the writes that the callback adds to one batch, and returns their replies. */
     public List<Reply> run(String group, Consumer<CommandBatch> writes) throws InterruptedException, TimeoutException {
-        return apply(group, writes).replies();
+        return apply(group, Long.MAX_VALUE, writes).replies();
     }
 
     private record Applied(List<Reply> replies, Layout.Fence entry) {}
 
-    private Applied apply(String group, Consumer<CommandBatch> writes) throws InterruptedException, TimeoutException {
+    private Applied apply(String group, long limitMillis, Consumer<CommandBatch> writes)
+            throws InterruptedException, TimeoutException {
         GroupRoute route = routeTable
                 .find(group)
                 .orElseThrow(() -> new NotAppliedException("this node has no route to group " + group + " yet"));
-        long deadlineNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(context.requestTimeoutMillis());
+        long startNanos = context.nanos();
         sequence++;
         boolean mayBeApplied = false;
         while (true) {
@@ -95,12 +103,13 @@ public final class InternalProposer {
             CommandBatch batch = new CommandBatch(origin, sequence);
             writes.accept(batch);
             answer.send(peers, batch, ++attempt);
-            Applied done = answer.ended.await(ANSWER_MILLIS, TimeUnit.MILLISECONDS) ? answer.done : null;
+            long waitMillis = Math.min(ANSWER_MILLIS, limitMillis - millisSince(startNanos));
+            Applied done = answer.ended.await(waitMillis, TimeUnit.MILLISECONDS) ? answer.done : null;
             if (done != null) {
                 return done;
             }
             mayBeApplied |= !answer.isRefused();
-            if (context.nanos() - deadlineNanos >= 0) {
+            if (millisSince(startNanos) >= Math.min(limitMillis, context.requestTimeoutMillis())) {
                 String message = "group " + group + " accepts no command: " + answer.reason;
                 throw mayBeApplied ? new TimeoutException(message) : new NotAppliedException(message);
             }
@@ -108,11 +117,20 @@ public final class InternalProposer {
         }
     }
 
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(context.nanos() - nanos);
+    }
+
     /**
      * Waits up to the request timeout until the local replica serves a command's entry. Returns false if it does not,
      * or if the group has failed over since.
      */
     public boolean awaitAppliedLocally(Result done) throws InterruptedException {
+        return awaitAppliedLocally(done, Long.MAX_VALUE);
+    }
+
+    /** The same, but waits for this many milliseconds at most. */
+    public boolean awaitAppliedLocally(Result done, long limitMillis) throws InterruptedException {
         long index = done.entry().index();
         GroupRoute route = routeTable.find(done.entry().group()).orElse(null);
         if (route == null) {
@@ -122,7 +140,7 @@ public final class InternalProposer {
         Runnable unregister =
                 route.view().whenApplied(index, context.requestTimeoutMillis(), _ -> notified.countDown());
         try {
-            var _ = notified.await(context.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
+            var _ = notified.await(Math.min(limitMillis, context.requestTimeoutMillis()), TimeUnit.MILLISECONDS);
         } finally {
             unregister.run();
         }

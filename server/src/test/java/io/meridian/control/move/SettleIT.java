@@ -9,6 +9,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.proto.MoveRecord;
 import io.meridian.router.route.InternalProposer;
@@ -16,6 +17,7 @@ import io.meridian.server.node.Serving;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,6 +158,33 @@ final class SettleIT {
             next.propose(Step.OPEN, TO);
 
             assertThatThrownBy(paused::sweep).hasMessageContaining("another mover");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void attemptUndoesItsOwnFenceEvenIfItIsLateButNeverThatOfAnother() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(1).withGroups(2), folder)) {
+            InternalProposer proposer = nodeWithoutMover(cluster).router().newProposer();
+            Layout own = TO.with(new Layout.Fence("us/1", 1, 5, 0));
+            GroupSteps undoing = new GroupSteps(proposer, "us/0", 0);
+
+            GroupSteps late = adopted(proposer, "us/0");
+            undoing.undoLeave(late.ownership(), own);
+            assertThatThrownBy(() -> late.propose(Step.LEAVE, own)).hasMessageContaining("not where its mover left it");
+
+            GroupSteps applied = adopted(proposer, "us/0");
+            KeyOwnership before = applied.ownership();
+            applied.propose(Step.LEAVE, own);
+            undoing.undoLeave(before, own);
+            assertThat(undoing.ownership().stage()).isEqualTo(KeyOwnership.Stage.SETTLED);
+
+            // After a failover, another attempt can leave at the same revision.
+            GroupSteps other = adopted(proposer, "us/0");
+            before = other.ownership();
+            other.propose(Step.LEAVE, TO.with(new Layout.Fence("us/1", 1, 5, 7)));
+            undoing.undoLeave(before, own);
+            assertThatOnlyTheMovedKeysAreRefused(proposer);
         }
     }
 
