@@ -37,12 +37,19 @@ final class HealthIT {
                 HttpResponse<String> ready = get(http, address, "/readyz?sync&timeout=20s");
                 assertThat(ready.body())
                         .startsWith("[+]sync ok\n")
-                        .contains("[+]group us/0 ok\n", "[+]databases ok\n", "[+]restored groups ok\n");
+                        .contains(
+                                "[+]group us/0 ok\n",
+                                "[+]databases ok\n",
+                                "[+]restored groups ok\n",
+                                "[+]node ok\n",
+                                "[+]sleep ok\n");
                 assertThat(ready.statusCode()).isEqualTo(200);
                 assertThat(get(http, address, "/livez").body()).contains("[+]group us/0 ok\n");
                 assertThat(get(http, address, "/readyz?sync&timeout=soon").body())
                         .contains("timeout must be a duration like 500ms or 5s");
             }
+            assertThat(get(http, ports.group(1), "/readyz").body())
+                    .isEqualTo(get(http, ports.group(2), "/readyz").body());
             HttpResponse<String> set = get(http, ports.group(1), "/set/k/v?_token=a-very-secret-token");
             assertThat(set.body()).isEqualTo("{\"result\":\"OK\"}");
             assertThat(get(http, ports.group(1), "/set/k/v?_token=another-secret")

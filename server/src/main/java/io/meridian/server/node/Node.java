@@ -347,7 +347,6 @@ public final class Node implements AutoCloseable {
         sleep.addTo(operations);
         doctor.check("sleeping databases", sleep::findings);
         doctor.check("disk space for sleep", sleep::stalls);
-        health.addReadinessCheck("sleep", serving.store().sleep()::stallReason);
         GroupOperationRouter groups = new GroupOperationRouter(config.node(), serving::topology, serving.router());
         operations.add("verify", Operation.Role.OPERATE, groups.forAllGroups("verify", verifications));
         started(
@@ -396,7 +395,7 @@ public final class Node implements AutoCloseable {
         operations.complete();
         serving.metadata().start(new TopologyListener(serving, shared));
         notServing = "";
-        serving.markStarted();
+        serving.markStarted(this::notReadyReason);
         endpoints = "RESP " + serving.respAddress() + ", REST " + serving.restAddress() + ", admin " + adminAddress()
                 + consoleAddress.map(address -> ", console " + address).orElse("");
     }

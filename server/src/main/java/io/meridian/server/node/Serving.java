@@ -70,7 +70,7 @@ import org.slf4j.LoggerFactory;
 
 /** The serving components of a node: the store, the router, the frontends and the peer transport. */
 public final class Serving implements AutoCloseable {
-    private static final String STARTING = "node";
+    private static final String NODE_CHECK = "node";
 
     private static final Logger LOG = LoggerFactory.getLogger(Serving.class);
     /** How often unused wake-ups of blocked clients are passed on. */
@@ -233,7 +233,7 @@ public final class Serving implements AutoCloseable {
                     CERTIFICATES_MILLIS,
                     "reloading certificates",
                     () -> own.reload(System.currentTimeMillis())));
-            health.addReadinessCheck(STARTING, () -> Optional.of("is starting"));
+            health.addReadinessCheck(NODE_CHECK, () -> Optional.of("is starting"));
             registerHealthChecks(health);
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
@@ -448,6 +448,7 @@ public final class Serving implements AutoCloseable {
     public void registerHealthChecks(Health health) {
         health.setCatchUp(timeout -> new CatchUp(router.views(), timer).within(timeout));
 
+        health.addReadinessCheck("sleep", store.sleep()::stallReason);
         health.addReadinessCheck(
                 "providers",
                 () -> router.missingUpstream(
@@ -475,10 +476,14 @@ public final class Serving implements AutoCloseable {
         });
     }
 
-    /** Lets the REST port report readiness. Call it once all of the node's ports listen. */
-    void markStarted() {
+    /**
+     * Lets the REST port report readiness. Call it once all of the node's ports listen.
+     *
+     * @param node the check of the node as a whole, which the admin port has too
+     */
+    void markStarted(Health.Check node) {
         addCatalogChecks(health);
-        health.remove(STARTING::equals);
+        health.addReadinessCheck(NODE_CHECK, node);
     }
 
     void addCatalogChecks(Health health) {
