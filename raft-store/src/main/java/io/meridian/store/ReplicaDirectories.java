@@ -2,6 +2,8 @@
 package io.meridian.store;
 
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.NonceTable;
+import io.meridian.proto.Epoch;
 import io.meridian.store.common.Membership;
 import io.meridian.store.common.StoreOptions;
 import io.meridian.store.files.FileErrors;
@@ -64,11 +66,13 @@ record ReplicaDirectories(StoreOptions options, CommandTable commands) {
                 .resolve(membership.group().replace('/', '-') + "-" + folder.replicaId());
         try {
             OptionalLong leftAfter = folder.lastIndexIn(membership.epoch().getNumber());
-            LostWrites.Found found = LostWrites.save(
-                    folder.log(),
-                    membership.epoch(),
-                    leftAfter,
-                    new LostWriter(lost, commands, membership.group(), folder.epoch()));
+            Epoch epoch = membership.epoch();
+            LostWriter writer = new LostWriter(lost, commands, membership.group(), folder.epoch());
+            // An epoch in between would have accepted earlier signatures.
+            if (epoch.getEarlierCount() > 0 && epoch.getEarlierList().getLast().getNumber() == folder.epoch()) {
+                writer.signaturesRefusedUntil(NonceTable.lastSecondBefore(epoch.getStartedMillis()));
+            }
+            LostWrites.Found found = LostWrites.save(folder.log(), epoch, leftAfter, writer);
             Files.move(
                     folder.directory(),
                     Files.createDirectories(lost).resolve("replica"),

@@ -38,10 +38,11 @@ final class FolderReplay {
      * Selects the writes to replay.
      *
      * @param withWatched whether transactions with WATCH are replayed, without their condition
+     * @param withSigned whether signed requests are replayed although the group may have run them too
      * @param isAfterPipe whether the operator has piped the {@code .resp} files, so that their writes count as
      *     replayed
      */
-    record Selection(IntPredicate databases, boolean withWatched, boolean isAfterPipe) {}
+    record Selection(IntPredicate databases, boolean withWatched, boolean withSigned, boolean isAfterPipe) {}
 
     /** A write and its 1-based position among those with the same {@link LostFolder#counterOf}. */
     private record Numbered(LostWrite write, long number) {}
@@ -96,6 +97,8 @@ final class FolderReplay {
                             commands.requireAgain(command.args()).spec().name(), 1L, Long::sum));
         } else if (isRecorded(one) || isSelected(write)) {
             tally.replayedBefore++;
+        } else if (write.isSigned()) {
+            tally.signed++;
         } else {
             tally.skipped++;
         }
@@ -106,7 +109,9 @@ final class FolderReplay {
     }
 
     private boolean isSelected(LostWrite write) {
-        return selection.databases().test(write.database()) && (selection.withWatched() || !write.isWatched());
+        return selection.databases().test(write.database())
+                && (selection.withWatched() || !write.isWatched())
+                && (selection.withSigned() || !write.isSigned());
     }
 
     private boolean isRecorded(Numbered one) {

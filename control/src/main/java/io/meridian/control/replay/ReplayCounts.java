@@ -13,6 +13,8 @@ final class ReplayCounts {
     long due;
     /** Transactions with WATCH that this run skips. */
     long skipped;
+    /** Writes of signed requests that this run skips. */
+    long signed;
 
     /** Not lost, because a move copied them. Not included in writes. */
     long copied;

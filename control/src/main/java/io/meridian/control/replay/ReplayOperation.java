@@ -84,6 +84,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         FolderReplay.Selection selection = new FolderReplay.Selection(
                 id -> only.map(database -> database.id() == id).orElse(true),
                 request.has("watched"),
+                request.has("signed"),
                 request.has("after-pipe"));
         // A dry run reads whole files too, so it also runs in the background.
         return runs.poll(request.required("run") + (request.isDryRun() ? " dry" : ""), () -> {
@@ -108,7 +109,10 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         var _ = catalog.refresh().join();
         Set<Integer> gone = new TreeSet<>();
         FolderReplay.Selection selection = new FolderReplay.Selection(
-                existing(requested.databases(), gone), requested.withWatched(), requested.isAfterPipe());
+                existing(requested.databases(), gone),
+                requested.withWatched(),
+                requested.withSigned(),
+                requested.isAfterPipe());
         try {
             for (LostFolder folder : LostFolder.allIn(store)) {
                 if (only.map(folder.name()::equals).orElse(true)) {
@@ -222,6 +226,11 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         if (watched > 0) {
             lines.add(watched + " transactions with WATCH are skipped: --include-watched replays them without "
                     + "their condition");
+        }
+        long signed = sum(folders, tally -> tally.signed);
+        if (signed > 0) {
+            lines.add(signed + " writes of signed requests are skipped, because the other side of the partition may"
+                    + " have run them too: --include-signed replays them");
         }
         long copied = sum(folders, tally -> tally.copied);
         if (copied > 0) {

@@ -17,6 +17,9 @@ import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Provenance;
+import io.meridian.engine.entry.TokenCheck;
+import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.catalog.CatalogCommands;
 import io.meridian.engine.family.catalog.DatabaseListing;
@@ -143,6 +146,36 @@ class CatalogCommandsTest {
         return page.entries().stream()
                 .map(entry -> (entry.value() == null ? "-" : "+") + entry.key())
                 .toList();
+    }
+
+    @Test
+    void aRotatedTokenNeitherWritesNorReads() {
+        var _ = us.open(SHOP, copy(2, 1));
+        CommandBatch batch = us.entries.batch();
+        for (long generation : new long[] {0, 1, 2, Provenance.NONE}) {
+            batch.provenance(new Provenance(generation, 1_798_609_200));
+            Batches.write(batch, SHOP, 0, Args.of("INCR", "n"));
+            batch.read(SHOP, 0, TokenCheck.around(_ -> Reply.OK, SHOP, generation));
+        }
+        batch.provenance(new Provenance(0, Provenance.NONE));
+        batch.transaction(
+                SHOP, new Transaction(List.of(), List.of(new Transaction.Queued(0, Args.of("DEL", "n")))), true);
+        Batches.write(batch, SHOP, 0, Args.of("INCR", "n"));
+
+        Golden.assertSame("item-provenance", batch.bytes().toBytes());
+        Reply refused = Errors.TOKEN_ROTATED;
+        assertThat(Entries.apply(us.state, us.entries.entry(1_000, batch), batch))
+                .containsExactly(
+                        refused,
+                        refused,
+                        Reply.ONE,
+                        Reply.OK,
+                        Reply.Int.of(2),
+                        Reply.OK,
+                        Reply.Int.of(3),
+                        Reply.OK,
+                        refused,
+                        Reply.Int.of(4));
     }
 
     @Test

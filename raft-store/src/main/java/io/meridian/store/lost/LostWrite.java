@@ -8,7 +8,9 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
+import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.report.ReportRequest;
 import java.util.Collections;
@@ -81,6 +83,19 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
     /** Whether it had a WATCH, in which case it is no longer known whether it ran. */
     public boolean isWatched() {
         return !content.watches().isEmpty();
+    }
+
+    /** Whether it belongs to a signed request that the other side of a partition may have run as well. */
+    public boolean isSigned() {
+        return CommandCodec.signedSecondsOf(item) != Provenance.NONE;
+    }
+
+    /** The write without its provenance, unless it has a signature that was created after this time. */
+    LostWrite signedOnlyAfter(long seconds) {
+        if (CommandCodec.signedSecondsOf(item) > seconds) {
+            return this;
+        }
+        return new LostWrite(id, CommandCodec.withoutProvenance(item), database, content, isTransaction);
     }
 
     /** Whether it has a script or an import from a user with limited rights, which RESP cannot carry. */

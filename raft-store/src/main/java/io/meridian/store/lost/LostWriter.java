@@ -33,6 +33,7 @@ public final class LostWriter implements Closeable {
     private final PipeFiles pipes;
     private WritesFile.@Nullable Writer file;
     private long writes;
+    private long refusedUntilSeconds;
     private final Set<Integer> databases = new TreeSet<>();
     private final Set<Integer> withScripts = new TreeSet<>();
     private final Map<Integer, LostMoves> moves = new TreeMap<>();
@@ -58,6 +59,14 @@ public final class LostWriter implements Closeable {
         this.withoutMoves = LostMoves.none(group, epoch);
     }
 
+    /**
+     * Declares that the group has refused all signatures that were created up to this time. Only writes with later ones
+     * are then saved as {@linkplain LostWrite#isSigned signed}.
+     */
+    public void signaturesRefusedUntil(long seconds) {
+        refusedUntilSeconds = seconds;
+    }
+
     /** Scans an entry that is not lost. */
     public void skip(Bytes entry) {
         var _ = scan.next(entry);
@@ -69,7 +78,8 @@ public final class LostWriter implements Closeable {
     }
 
     private void add(Bytes entry, long index) throws IOException {
-        for (LostWrite write : scan.next(entry)) {
+        for (LostWrite logged : scan.next(entry)) {
+            LostWrite write = logged.signedOnlyAfter(refusedUntilSeconds);
             for (Transaction.Queued command : write.commands()) {
                 if (withoutMoves != null && LostMoves.isStep(command.args())) {
                     moves.put(

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. A request
  * keeps its idempotency key. Transactions with WATCH go into a second file, since whether they ran depended on a state
- * that is gone.
+ * that is gone. Signed requests that the group may have run too go into a third.
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";
@@ -55,12 +55,14 @@ final class PipeFiles implements Closeable {
 
     /** The name of a write's file, without the suffix. */
     static String nameOf(LostWrite write) {
-        return "database-" + write.database() + (write.isWatched() ? "-watched" : "");
+        String name = "database-" + write.database();
+        return write.isSigned() ? name + "-signed" : name + (write.isWatched() ? "-watched" : "");
     }
 
     /** The names of the files that a database may have. */
     static List<String> fileNamesOf(int database) {
-        return List.of("database-" + database + SUFFIX, "database-" + database + "-watched" + SUFFIX);
+        String name = "database-" + database;
+        return List.of(name + SUFFIX, name + "-watched" + SUFFIX, name + "-signed" + SUFFIX);
     }
 
     void add(LostWrite write) throws IOException {

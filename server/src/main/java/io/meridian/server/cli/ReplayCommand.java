@@ -32,6 +32,11 @@ final class ReplayCommand extends OperationCommand.Mutating {
     private boolean withWatchedByAlias;
 
     @Option(
+            names = "--include-signed",
+            description = "Also replays signed requests that the other side of a partition may have run too.")
+    private boolean withSigned;
+
+    @Option(
             names = "--after-pipe",
             description = "Use after piping the .resp files: replays only the writes that they omit.")
     private boolean isAfterPipe;
@@ -53,6 +58,9 @@ final class ReplayCommand extends OperationCommand.Mutating {
         }
         if (withWatched || withWatchedByAlias) {
             all.add(new Parameter("watched", ""));
+        }
+        if (withSigned) {
+            all.add(new Parameter("signed", ""));
         }
         if (isAfterPipe) {
             all.add(new Parameter("after-pipe", ""));

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.control.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.meridian.router.acl.SigningKey;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.Operator;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What tokens and signatures can do while regions are cut off from each other. Region ap has the metadata group. */
+@Tag("long")
+final class PartitionedAccessIT {
+    private static final ClusterPlan TWO_REGIONS = new ClusterPlan(List.of("ap", "eu"), 1, 0, "");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aRotatedTokenIsUselessAtANodeThatHasMissedTheRotation() throws Exception {
+        try (LocalCluster cluster =
+                LocalCluster.start(ClusterPlan.threeRegions(1).with(Tenants.TOKEN_KEY), folder)) {
+            Tenants tenants = new Tenants(cluster);
+            // Node eu-1 has no replica of this database, and reaches its group but not the metadata group.
+            Tenant old = tenants.create("ap-1", Tenants.draft("shop", "us"));
+            try (Client writer = tenants.client("eu-1", old);
+                    Client reader = tenants.client("eu-1", old);
+                    Client idle = tenants.client("eu-1", old);
+                    Client other = tenants.client("eu-1", old)) {
+                assertThat(writer.run("SET k before")).isEqualTo("OK");
+                assertThat(other.run("ACL SETUSER bob on >secret ~* +@all")).isEqualTo("OK");
+                assertThat(other.run("AUTH " + old.name() + "/bob secret")).isEqualTo("OK");
+                cluster.cut("ap", "eu");
+
+                Tenant rotated = Tenant.of(tenants.on("ap-1").rotateTokens(old.uuid()));
+
+                assertRefused(writer, "SET loot 1");
+                assertThat(other.run("SET k after")).isEqualTo("OK");
+                assertRefused(reader, "GET k");
+                Await.until("the idle client is disconnected", () -> catchThrowable(() -> idle.run("PING")) != null);
+                assertThat(rest(cluster, "eu-1", old.token()).get("/get/k").status())
+                        .isEqualTo(401);
+                assertThat(tenants.knowsToken("eu-1", old.token()))
+                        .as("the node's catalog is stale")
+                        .isTrue();
+                try (Client owner = tenants.client("us-1", rotated)) {
+                    assertThat(owner.run("MGET k loot")).isEqualTo("[after, (nil)]");
+                }
+            }
+        }
+    }
+
+    /** The client is disconnected instead if its node's upstream has already reported the rotation. */
+    private static void assertRefused(Client client, String line) {
+        AtomicReference<String> reply = new AtomicReference<>("-NOAUTH");
+        var _ = catchThrowable(() -> reply.set(client.run(line)));
+        assertThat(reply.get()).matches("-(WRONGPASS|NOAUTH).*");
+    }
+
+    private static ManagementClient rest(LocalCluster cluster, String node, String token) {
+        return new ManagementClient(cluster.restUrl(node), Map.of("Authorization", "Bearer " + token));
+    }
+
+    @Test
+    void aCutOffNodeAcceptsCredentialsOnlyForAsLongAsItsLimit() throws Exception {
+        ClusterPlan plan = TWO_REGIONS.with("timeouts: {stale-credentials: 5s}").with(ManagementClient.SETTINGS);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant tenant = tenants.create("ap-1", "shop", "eu");
+            ManagementClient managed = rest(cluster, "eu-1", tenant.token());
+            ManagementClient homedInAp = rest(cluster, "eu-1", LocalCluster.token("ap"));
+            Await.until("the token works", () -> managed.get("/set/k/v").status() == 200);
+            try (Client open = cluster.client("eu-1")) {
+                cluster.kill("ap-1");
+
+                Await.until("the client is disconnected", () -> catchThrowable(() -> open.run("PING")) != null);
+            }
+            homedInAp.get("/get/k").fails(503, "timeouts.stale-credentials");
+            Await.until(
+                    "the cached login has ended", () -> managed.get("/get/k").status() == 503);
+            ManagementClient.of(cluster, "eu-1", "alice").get("/v2/teams").fails(503, "timeouts.stale-credentials");
+            // Nothing in region ap can revoke this one.
+            var _ = rest(cluster, "eu-1", LocalCluster.token("eu"))
+                    .get("/set/k/v")
+                    .ok();
+
+            cluster.start("ap-1");
+            Await.until(
+                    "the tokens work again",
+                    () -> managed.get("/get/k").status() == 200
+                            && homedInAp.get("/get/k").status() == 200);
+        }
+    }
+
+    @Test
+    void aSignedWriteThatRanOnBothSidesIsNotReplayed() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(TWO_REGIONS.with(Tenants.TOKEN_KEY), folder);
+                Operator operator = new Operator(cluster)) {
+            Tenants tenants = new Tenants(cluster);
+            Tenant tenant = tenants.create("ap-1", "shop");
+            String keyId = tenant.name() + "/default";
+            SigningKey key;
+            try (Client client = tenants.client("eu-1", tenant)) {
+                key = new SigningKey(keyId, client.field("ACL SIGNINGKEY default " + tenant.token(), keyId));
+                assertThat(client.pipeline(List.of("SET k v", "WAITAOF 1 1 30000")))
+                        .endsWith("[1, 1]");
+            }
+            cluster.cut("ap", "eu");
+            assertThat(send(cluster, "ap-1", signed(key, "/incr/early", 0))).endsWith("{\"result\":1}");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            AtomicReference<String> captured = new AtomicReference<>("");
+            Await.until("the new home accepts signatures", () -> {
+                captured.set(signed(key, "/incr/both", 8));
+                return send(cluster, "eu-1", captured.get()).endsWith("{\"result\":1}");
+            });
+            assertThat(send(cluster, "ap-1", captured.get())).endsWith("{\"result\":1}");
+            var _ = rest(cluster, "ap-1", tenant.token()).get("/incr/unsigned").ok();
+            cluster.kill("ap-1", "eu-1");
+            cluster.endCuts();
+            cluster.start("eu-1");
+            cluster.start("ap-1");
+            Path store = folder.resolve("ap-1/store");
+            Await.until(
+                    "the old leader has set its replica aside", () -> Files.isDirectory(LostFolder.parentIn(store)));
+            cluster.awaitServing();
+
+            String report = operator.runUntilDone("ap-1", "replay-lost?run=1");
+
+            try (Client client = tenants.client("eu-1", tenant)) {
+                assertThat(client.run("MGET early both unsigned")).isEqualTo("[1, 1, 1]");
+                assertThat(report).contains("1 writes of signed requests are skipped");
+                Path lost = LostFolder.allIn(store).getFirst().path();
+                assertThat(lost.resolve("database-" + tenant.id() + "-signed.resp"))
+                        .content()
+                        .contains("both");
+                assertThat(lost.resolve("database-" + tenant.id() + ".resp"))
+                        .content()
+                        .doesNotContain("both");
+                assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&signed"))
+                        .contains("replayed 1 writes");
+                assertThat(client.run("MGET early both unsigned")).isEqualTo("[1, 2, 1]");
+            }
+        }
+    }
+
+    /** A whole request that is valid at every node. */
+    private static String signed(SigningKey key, String path, int aheadSeconds) {
+        String input = "(\"@method\" \"@authority\" \"@path\" \"@query\");created=%d;nonce=\"%s\";keyid=\"%s\""
+                .formatted(Instant.now().getEpochSecond() + aheadSeconds, UUID.randomUUID(), key.id());
+        String base = """
+                "@method": GET
+                "@authority": localhost
+                "@path": %s
+                "@query": ?
+                "@signature-params": %s""".formatted(path, input);
+        String signature = Base64.getEncoder().encodeToString(key.sign(base.getBytes(StandardCharsets.UTF_8)));
+        return "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nSignature-Input: sig=" + input
+                + "\r\nSignature: sig=:" + signature + ":\r\n\r\n";
+    }
+
+    private static String send(LocalCluster cluster, String node, String request) {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout(60_000);
+            socket.connect(cluster.node(node).restAddress());
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}
