@@ -36,6 +36,9 @@ final class Executor {
     /** The same when memory is full; enough for the scripts of any job queue library. */
     private static final long FULL_SCRIPT_BYTES = 2 << 20;
 
+    private static final Reply.Failure TOO_MUCH_WORK = Errors.execAborted(
+            "its commands would exceed the database's step limit; nothing was applied, send fewer in a transaction");
+
     private final CommandTable commands;
     private final GroupKeys keys;
     private boolean hadProcedure;
@@ -164,6 +167,7 @@ final class Executor {
             return switch (action) {
                 case Command.Mutation mutation ->
                     mutation.on(keys.keyspace(database, number, at.epochMillis(), at.seed()), at);
+                case Transaction transaction when exceedsStepLimit(transaction, database, at) -> TOO_MUCH_WORK;
                 case Command.Procedure procedure -> {
                     keys.isAtomic(true);
                     hadProcedure = true;
@@ -178,6 +182,12 @@ final class Executor {
         } finally {
             keys.isAtomic(wasAtomic);
         }
+    }
+
+    private boolean exceedsStepLimit(Transaction transaction, int database, EntryContext at) {
+        long unitsMax = keys.scriptWork().transactionUnitsMax();
+        return unitsMax != Long.MAX_VALUE
+                && TransactionEstimate.unitsOf(transaction, commands, viewOf(database, 0, at)) > unitsMax;
     }
 
     /** Runs the commands of one transaction or script; each write gets its own random seed. */

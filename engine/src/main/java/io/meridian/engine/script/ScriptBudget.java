@@ -210,6 +210,14 @@ public final class ScriptBudget {
         return units > account.itemWorkMax() / ELEMENT_STEPS;
     }
 
+    /**
+     * The work units that the writes of one transaction may take. Only a created database has such a limit, so that
+     * the programs of configured ones keep working.
+     */
+    public long transactionUnitsMax() {
+        return DatabaseIds.isCreated(account.database) ? account.itemWorkMax() / ELEMENT_STEPS : Long.MAX_VALUE;
+    }
+
     /** Whether the scripts of further commands must be skipped. */
     public boolean isSpent() {
         return account.steps >= STEPS_MAX || account.runawaySteps >= account.itemWorkMax();
@@ -217,7 +225,9 @@ public final class ScriptBudget {
 
     /** Throws if earlier scripts have spent the budget; call before running or loading a script. */
     public void checkNotSpent() {
-        if (account.steps >= stepsMax || itemSteps >= account.workMax()) {
+        boolean followsRunaway =
+                DatabaseIds.isCreated(account.database) && account.runawaySteps >= account.itemWorkMax();
+        if (account.steps >= stepsMax || itemSteps >= account.workMax() || followsRunaway) {
             throw new CommandException(SPENT);
         }
     }

@@ -49,6 +49,11 @@ public interface Value {
         return Math.max(elements, memoryBytes() / BYTES_PER_WORK_UNIT);
     }
 
+    /** The work units of a command that copies or searches the whole value. */
+    default long scanWorkUnits() {
+        return workUnits(0);
+    }
+
     /** When the next hash field expires, in group time; Long.MAX_VALUE if none does. */
     default long nextFieldExpiry() {
         return Long.MAX_VALUE;

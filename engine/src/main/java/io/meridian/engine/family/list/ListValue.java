@@ -58,6 +58,11 @@ public final class ListValue implements Value {
         return deque;
     }
 
+    @Override
+    public long scanWorkUnits() {
+        return workUnits(size());
+    }
+
     public long size() {
         return deque.size();
     }

@@ -44,6 +44,11 @@ public final class SetValue implements Value {
         this.seed = seed;
     }
 
+    @Override
+    public long scanWorkUnits() {
+        return workUnits(size());
+    }
+
     public int size() {
         return store == null ? integers.size() : store.size();
     }

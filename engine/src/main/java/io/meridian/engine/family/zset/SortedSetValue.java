@@ -115,6 +115,11 @@ public final class SortedSetValue implements Value {
         return table == null;
     }
 
+    @Override
+    public long scanWorkUnits() {
+        return workUnits(size());
+    }
+
     public int size() {
         return table == null ? packedCount : table.size();
     }
