@@ -120,13 +120,14 @@ final class SleepTest {
             cluster.sleep("far", 2);
             assertThat(Files.getAttribute(cluster.fileOf("far", 2), "fileKey")).isEqualTo(before);
 
-            // Batches of one origin keep their order behind one that waits for its database.
+            // The batches of one origin and database keep their order behind one that waits for that database.
             cluster.sleepEverywhere(1);
             Replica leader = cluster.nodes.leader();
             List<CompletableFuture<TestClient.Result>> sent = new ArrayList<>();
             for (int sequence = 1; sequence <= 20; sequence++) {
-                sent.add(
-                        TestClient.submit(leader, SleepingCluster.batch(7, sequence, sequence % 2, List.of("INCR n"))));
+                sent.add(TestClient.submit(
+                        leader,
+                        SleepingCluster.batch(7, sequence, 1, List.of(sequence % 2 == 1 ? "INCR n" : "PUBLISH c m"))));
             }
             assertThat(sent.stream()
                             .map(result -> ((TestClient.Result.Applied) TestClient.get(result)).index())

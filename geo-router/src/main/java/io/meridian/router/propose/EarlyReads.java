@@ -14,7 +14,9 @@ final class EarlyReads {
     /** The log position at which a batch with writes was applied. */
     private record Written(long sequence, long epoch, long incarnation, long index) {
         Written later(Written other) {
-            return other.sequence > sequence ? other : this;
+            // A batch that waited for a sleeping database is applied after batches with higher sequences.
+            boolean isSameLog = other.epoch == epoch && other.incarnation == incarnation;
+            return (isSameLog ? other.index > index : other.sequence > sequence) ? other : this;
         }
     }
 

@@ -10,6 +10,7 @@ import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.router.common.RedactedArgs;
 import io.meridian.router.common.ReplySink;
+import io.meridian.router.local.BlockedClients;
 import io.meridian.router.stats.SessionTraces;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -90,6 +91,36 @@ final class InflightBatch {
         run.weight += weight;
         run.heapBytes += heapBytes;
         budget.acquire(database, heapBytes, weight);
+    }
+
+    /**
+     * Whether a command may join a batch for a remote leader. That holds back a whole batch while one of its databases
+     * wakes, so a database that may be asleep there does not share one.
+     */
+    boolean mayMixWith(int database, AwakeDatabases awake) {
+        if (held == null || held.database == database || (awake.contains(held.database) && awake.contains(database))) {
+            return true;
+        }
+        // A read must be able to join the batch of its session's write.
+        for (Held run = held; run != null; run = run.earlier) {
+            if (run.database == database) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void addDatabasesTo(AwakeDatabases awake) {
+        for (Held run = held; run != null; run = run.earlier) {
+            awake.add(run.database);
+        }
+    }
+
+    /** Records a key to which this batch may add elements, if local clients are blocked on it. */
+    void recordIfAwaited(BlockedClients blocked, String group, Name name) {
+        if (blocked.hasWaiters(group, name)) {
+            blockedKeys.add(new Name(name.database(), name.number(), name.key().copy()));
+        }
     }
 
     void release(BufferBudget budget) {

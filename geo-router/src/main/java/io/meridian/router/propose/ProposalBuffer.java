@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Batches are sent as they fill, with several in flight. After a failure, nothing more is sent until every batch in
  * flight has returned. Then all unanswered batches are resent in order, with a higher attempt number. The group rejects
  * late batches of an older attempt, and answers duplicates from its deduplication table (Raft dissertation §6.3). Each
- * batch is therefore applied at most once, and in command order.
+ * batch is therefore applied at most once, and each database's commands in order.
  *
  * <p>Confined to the event loop.
  */
@@ -59,6 +59,7 @@ public final class ProposalBuffer {
     private final ArrayDeque<InflightBatch> batches = new ArrayDeque<>();
     private final LateReads lateReads = new LateReads();
     private final EarlyReads earlyReads = new EarlyReads();
+    private final AwakeDatabases awake = new AwakeDatabases();
     private final BufferBudget budget = new BufferBudget();
     private final BufferBudget readBudget = new BufferBudget();
     private @Nullable InflightBatch open;
@@ -71,6 +72,7 @@ public final class ProposalBuffer {
     private boolean isRecovering;
     // The node to which the batches in flight were sent.
     private String inFlightTarget = "";
+    private boolean isLeaderLocal;
     private boolean retryScheduled;
     private boolean ticking;
 
@@ -113,23 +115,17 @@ public final class ProposalBuffer {
             BatchClient client, ReplySink sink, int database, int number, Spec spec, Args args, boolean wakesEarly) {
         int size = CommandCodec.sizeOf(args);
         separateDeletions(spec.addsNothing());
-        InflightBatch batch = batchFor(size);
+        InflightBatch batch = batchFor(database, size);
         batch.batch.provenance(client.provenance());
         batch.batch.write(database, number, spec, args);
         append(batch, client, sink, spec, size, size);
         if (wakesEarly && spec.has(Flag.ADDS_ELEMENTS) && blockedClients.isAny()) {
-            recordBlockedKeys(batch, database, number, spec, args);
+            spec.forEachKey(
+                    args,
+                    at -> batch.recordIfAwaited(
+                            blockedClients, route.name(), new Name(database, number, args.bytesAt(at))));
         }
         return batch.batch.sequence();
-    }
-
-    private void recordBlockedKeys(InflightBatch batch, int database, int number, Spec spec, Args args) {
-        spec.forEachKey(args, at -> {
-            if (blockedClients.hasWaiters(route.name(), new Name(database, number, args.bytesAt(at)))) {
-                batch.blockedKeys.add(
-                        new Name(database, number, args.bytesAt(at).copy()));
-            }
-        });
     }
 
     /**
@@ -158,7 +154,7 @@ public final class ProposalBuffer {
             int size,
             long heapBytes) {
         separateDeletions(addsNothing);
-        InflightBatch batch = batchFor(size);
+        InflightBatch batch = batchFor(database, size);
         batch.batch.provenance(client.provenance());
         batch.batch.transaction(database, transaction, addsNothing);
         batch.reading.set(batch.sinks.size(), hasReads);
@@ -169,7 +165,7 @@ public final class ProposalBuffer {
     /** Adds a piggybacked read, which runs on the leader after the preceding writes. The args must not be modified. */
     public void read(BatchClient client, ReplySink sink, int database, int number, Spec spec, Query query, Args args) {
         int size = CommandCodec.sizeOf(args);
-        InflightBatch batch = batchFor(size);
+        InflightBatch batch = batchFor(database, size);
         batch.batch.read(database, number, query);
         batch.reads.add(args);
         batch.reading.set(batch.sinks.size());
@@ -214,14 +210,17 @@ public final class ProposalBuffer {
         return open != null && open.batch.sequence() == sequence && !open.isFullFor(CommandCodec.sizeOf(args));
     }
 
-    private InflightBatch batchFor(int size) {
+    private InflightBatch batchFor(int database, int size) {
         InflightBatch batch = open;
-        if (batch != null && batch.isFullFor(size)) {
+        boolean maySeparate = !isLeaderLocal && batches.size() < AwakeDatabases.BATCHES_MAX;
+        if (batch != null && (batch.isFullFor(size) || (maySeparate && !batch.mayMixWith(database, awake)))) {
             flush();
             batch = null;
         }
         if (batch == null) {
-            long deadlineNanos = context.nanos() + context.requestTimeoutMillis() * 1_000_000;
+            long nowNanos = context.nanos();
+            awake.advanceTo(nowNanos);
+            long deadlineNanos = nowNanos + context.requestTimeoutMillis() * 1_000_000;
             batch = new InflightBatch(new CommandBatch(origin, ++sequence), deadlineNanos, route.epoch());
             open = batch;
             if (!flushScheduled) {
@@ -283,6 +282,7 @@ public final class ProposalBuffer {
             return;
         }
         inFlightTarget = target;
+        isLeaderLocal = target.equals(context.self());
         if (!batch.withdrawn.isEmpty()) {
             batch.batch = batch.batch.without(batch.withdrawn);
         }
@@ -295,7 +295,7 @@ public final class ProposalBuffer {
         batch.inFlight = true;
         int ticket = ++batch.ticket;
         BatchCallback callback = new BatchCallback(batch, ticket, target);
-        if (target.equals(context.self())) {
+        if (isLeaderLocal) {
             batch.batch.accounts(accounts);
             route.submit(batch.batch, callback);
             // Wake clients only after submitting the batch, so that their attempts cannot overtake it and find nothing.
@@ -377,6 +377,7 @@ public final class ProposalBuffer {
         batch.inFlight = false;
         batch.isAnswered = true;
         earlyReads.answered(batch.batch, incarnation, index);
+        batch.addDatabasesTo(awake);
         if (batches.peekFirst() != batch) {
             // Record this even while the answer waits for the local replica, because earlier reads may be rerun
             // meanwhile.
@@ -502,10 +503,7 @@ public final class ProposalBuffer {
     }
 
     private void resendIfDrained() {
-        if (!isRecovering) {
-            return;
-        }
-        if (isAnyInFlight()) {
+        if (!isRecovering || isAnyInFlight()) {
             return;
         }
         long now = context.nanos();

@@ -384,11 +384,36 @@ class ProposalOrderTest {
         write(Args.of("DEL", key));
     }
 
+    @Test
+    void aDatabaseThatMayBeAsleepOnTheLeaderSharesNoBatch() {
+        replica.follow("us-1");
+        assertThat(batchesOf(1, 2, 2)).containsExactly(1L, 2L, 2L);
+        time.settle();
+        peers.completions.get(0).applied(new Reply[] {Reply.OK}, EngineReplica.INCARNATION, 0, false);
+        peers.completions.get(1).applied(new Reply[] {Reply.OK, Reply.OK}, EngineReplica.INCARNATION, 0, false);
+        time.settle();
+
+        assertThat(batchesOf(1, 2, 1, 3, 3, 2, 1)).containsExactly(3L, 3L, 3L, 4L, 4L, 5L, 5L);
+        time.pass(1_000);
+        assertThat(batchesOf(1, 2)).containsExactly(6L, 7L);
+    }
+
+    /** Writes to each database, and returns the sequences of the writes' batches. */
+    private List<Long> batchesOf(int... databases) {
+        return IntStream.of(databases)
+                .mapToObj(database -> write(database, Args.of("SET", "k", "v")))
+                .toList();
+    }
+
     private void write(Args args) {
-        proposalBuffer.write(
+        var _ = write(0, args);
+    }
+
+    private long write(int database, Args args) {
+        return proposalBuffer.write(
                 Routers.senderOf(session),
                 replies::add,
-                0,
+                database,
                 0,
                 router.commands().require(args).spec(),
                 args,

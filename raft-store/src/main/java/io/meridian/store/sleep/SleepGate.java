@@ -11,6 +11,7 @@ import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.propose.Batcher;
 import io.meridian.store.propose.Proposal.PendingBatch;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parks a leader's batches until the databases that they need are awake, so that no entry waits for the disk and delays
- * the others. Later batches of the same origin wait behind a parked one. Thread-safe.
+ * the others. {@link ParkedBatches} decides which later batches wait behind a parked one. Thread-safe.
  */
 public final class SleepGate implements Sleepers {
-    private static final CompletableFuture<Reply.@Nullable Failure> AWAKE = CompletableFuture.completedFuture(null);
-
     private final StoreContext context;
     private final CommandTable commands;
     private final ReplicaSleep sleep;
@@ -36,8 +35,7 @@ public final class SleepGate implements Sleepers {
     private final LongFunction<@Nullable String> refusal;
     private final LongSupplier ownEpoch;
 
-    // By origin: completes once its last parked batch has been passed on.
-    private final Map<Long, CompletableFuture<?>> parked = new ConcurrentHashMap<>();
+    private final ParkedBatches parked = new ParkedBatches();
     private final AtomicLong parkedBytes = new AtomicLong();
     // The databases that are waking here, and whose wake the other replicas have been told of.
     private final Set<Integer> announced = ConcurrentHashMap.newKeySet();
@@ -109,13 +107,13 @@ public final class SleepGate implements Sleepers {
         Set<Integer> needed = sleep.memory().sleepingCount() > 0 && batcher.isLeading()
                 ? KeyNeeds.sleepersOf(batch, this::isAsleep, commands)
                 : Set.of();
-        CompletableFuture<?> before = parked.isEmpty() ? null : parked.get(batch.origin());
-        if (before == null && needed.isEmpty()) {
+        List<CompletableFuture<?>> before = parked.predecessorsOf(batch);
+        if (before.isEmpty() && needed.isEmpty()) {
             batcher.submit(waiting, refusalOf(batch, batch.epoch()));
         } else if (parkedBytes.get() >= context.tuning().waitingBytesMax()) {
             batcher.submit(waiting, "busy");
         } else {
-            park(waiting, needed, before == null ? AWAKE : before);
+            park(waiting, needed, CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new)));
         }
     }
 
@@ -146,8 +144,7 @@ public final class SleepGate implements Sleepers {
             Callbacks.run(() -> batcher.submit(
                     failures.isEmpty() ? waiting : refusing(waiting, attempt, failures), refusalOf(batch, epoch)));
         });
-        parked.put(batch.origin(), passed);
-        var _ = passed.whenComplete((_, _) -> parked.remove(batch.origin(), passed));
+        parked.add(batch, attempt, passed);
     }
 
     /** The batch without the commands whose databases could not wake. Those of other databases still run. */
