@@ -88,16 +88,12 @@ final class FullDiskTest {
                             failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
             cluster.stop("a");
             disk.fill(0);
-            // Its log opens without free space, but it cannot persist a new term.
-            Replica still = cluster.start("a").replica();
-            eventually(
-                    "it says what to do",
-                    () -> still.status().problem().orElse("").endsWith("restart the node"));
-            cluster.stop("a");
+            // It could not persist a new term, so it waits.
+            Replica again = cluster.start("a").replica();
+            assertThat(again.degradation().orElseThrow()).contains("no disk space");
 
             disk.free();
 
-            Replica again = cluster.start("a").replica();
             eventually("it leads", again::isLeader);
             assertAllThere(again, acknowledged);
             assertThat(TestClient.newest(again, "GET late")).isEqualTo(Reply.NIL);

@@ -260,7 +260,7 @@ public final class Members {
                 var _ = raft.restart(folder::takeDirectoryId);
                 groupJoin.askAgain();
             } else if (groupJoin.mayParticipate() && !raft.isStarted()) {
-                raft.start();
+                raft.startIfDiskAllows();
             }
         } catch (IOException failed) {
             // The next tick retries.

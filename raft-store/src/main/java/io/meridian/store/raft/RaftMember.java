@@ -12,6 +12,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.common.StoreTuning;
+import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.logstorage.StorageCallbacks;
@@ -51,11 +52,15 @@ public final class RaftMember implements Supplier<Node> {
      */
     private static final long SKIPPED_TERMS_MAX = 1 << 20;
 
+    /** Enough for a vote, and for the zeros that the log preallocates with its first entry. */
+    private static final long START_BYTES_MIN = 2 << 20;
+
     private final String group;
     private final StoreTuning tuning;
     private final String raftName;
     private final PeerTransport transport;
     private final ReplicaFolder folder;
+    private final DiskSpace disk;
     private final Applier applier;
     private final AppliedState state;
     private final NodeClock clock;
@@ -89,6 +94,7 @@ public final class RaftMember implements Supplier<Node> {
         this.counters = counters;
         this.transport = context.transport();
         this.folder = folder;
+        this.disk = context.disk();
         this.applier = applier;
         this.state = state;
         this.clock = context.clock();
@@ -182,7 +188,27 @@ public final class RaftMember implements Supplier<Node> {
         if (state.isPaused()) {
             return Optional.of(MemoryPauses.PAUSED);
         }
+        if (!isStarted && lacksSpaceToStart()) {
+            return Optional.of("has no disk space to record its vote, and starts its replica once it has");
+        }
         return lacksSpace() ? Optional.of(EntryGuard.LACKS_SPACE) : Optional.empty();
+    }
+
+    /** A sole voter elects itself as it starts, and would stop for good if it could not write its vote and entry. */
+    private boolean lacksSpaceToStart() {
+        return disk.freeBytes() < START_BYTES_MIN
+                && configuration
+                        .desired()
+                        .voters()
+                        .equals(List.of(transport.self().node()));
+    }
+
+    /** Like {@link #start}, but does nothing while the disk lacks the space for that. */
+    public void startIfDiskAllows() throws StoreException, IOException {
+        disk.refresh();
+        if (!lacksSpaceToStart()) {
+            start();
+        }
     }
 
     /** See {@link EntryGuard#lacksSpace}. */
