@@ -201,6 +201,17 @@ final class ReplicaParts {
         this.offers = new SnapshotOffers(
                 context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
+        sleep.resignWith(this::stepDown);
+    }
+
+    /** Applier thread only, which would learn of the step-down only after its current entry. */
+    private boolean stepDown() {
+        String reason = "it cannot apply its log";
+        boolean hasLed = raft.stepDown(reason);
+        if (hasLed) {
+            leadership.onSteppedDown(reason);
+        }
+        return hasLed;
     }
 
     private void resign() {

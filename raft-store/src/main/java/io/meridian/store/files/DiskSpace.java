@@ -6,6 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -31,6 +32,7 @@ public final class DiskSpace {
     private final FileStore disk;
     private final long freeBytesMin;
     private final AtomicLong snapshotBytes = new AtomicLong();
+    private final AtomicInteger stalledReplicas = new AtomicInteger();
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean isFull;
     private volatile boolean isHanging;
@@ -74,10 +76,15 @@ public final class DiskSpace {
 
     /**
      * Whether the node should not lead: from when space is low until there is much more, so that leadership does not
-     * flap.
+     * flap, and while a replica cannot apply its log for lack of space.
      */
     public boolean isFull() {
-        return isFull;
+        return isFull || stalledReplicas.get() > 0;
+    }
+
+    /** Adds to the number of replicas that cannot apply their logs for lack of space. */
+    public void countStalledReplicas(int change) {
+        stalledReplicas.addAndGet(change);
     }
 
     /** Records whether the disk hangs, meaning that a write has been in progress for seconds. */
@@ -116,7 +123,12 @@ public final class DiskSpace {
     /** Whether a file fits without which a replica cannot apply its log. Only the space to elect a leader is left. */
     public boolean hasSpaceAsLastResort(long bytes) throws IOException {
         refresh();
-        return freeBytes - bytes >= freeBytesMin / 8;
+        return bytesMissingAsLastResort(bytes) == 0;
+    }
+
+    /** How much more space such a file needs, as of the last refresh. */
+    public long bytesMissingAsLastResort(long bytes) {
+        return Math.max(0, bytes + freeBytesMin / 8 - freeBytes);
     }
 
     /** Whether a replica may accept this many bytes of entries from its leader. */

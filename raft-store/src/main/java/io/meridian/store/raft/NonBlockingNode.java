@@ -3,12 +3,14 @@ package io.meridian.store.raft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
@@ -48,6 +50,11 @@ class NonBlockingNode extends NodeImpl {
     /** The election timer's task: it requests pre-votes unless a leader was heard from within the timeout. */
     private static final MethodHandle ELECTION_TIMEOUT = method("handleElectionTimeout");
 
+    private static final VarHandle TERM = field("currTerm", long.class);
+
+    /** Takes the term, whether to have another voter start an election at once, and the reason. */
+    private static final MethodHandle STEP_DOWN = method("stepDown", long.class, boolean.class, Status.class);
+
     private final RandomGenerator random;
 
     // The last leader contact for which a silence timer was set.
@@ -78,10 +85,10 @@ class NonBlockingNode extends NodeImpl {
         }
     }
 
-    private static MethodHandle method(String name) {
+    private static MethodHandle method(String name, Class<?>... parameters) {
         try {
             return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
-                    .findVirtual(NodeImpl.class, name, MethodType.methodType(void.class));
+                    .findVirtual(NodeImpl.class, name, MethodType.methodType(void.class, parameters));
         } catch (ReflectiveOperationException changed) {
             throw new IllegalStateException("this version of JRaft has no " + name, changed);
         }
@@ -144,6 +151,27 @@ class NonBlockingNode extends NodeImpl {
             }
         } catch (Throwable failed) { // a method handle may throw anything
             LOG.error("group {}: the election is left to JRaft's timer", getGroupId(), failed);
+        }
+    }
+
+    /**
+     * Steps down if this node leads and is not the sole voter, and returns whether it did. Unlike a transfer, this
+     * works before the applier has reached the first entry of the term.
+     */
+    boolean stepDownNow(String reason) {
+        if (getNodeState() != State.STATE_LEADER) {
+            return false;
+        }
+        try (Held _ = hold(writeLock)) {
+            if (getNodeState() != State.STATE_LEADER || listPeers().size() < 2) {
+                return false;
+            }
+            Status status = new Status(RaftError.EPERM, "%s", reason);
+            STEP_DOWN.invokeExact((NodeImpl) this, (long) TERM.get(this), true, status);
+            return true;
+        } catch (Throwable failed) { // a method handle may throw anything
+            LOG.warn("group {} keeps its leader: {}", getGroupId(), failed.toString());
+            return false;
         }
     }
 

@@ -288,6 +288,11 @@ public final class RaftMember implements Supplier<Node> {
         }
     }
 
+    /** See {@link NonBlockingNode#stepDownNow}. */
+    public boolean stepDown(String reason) {
+        return node.stepDownNow(reason);
+    }
+
     /** See {@link TransportNodeOptions#block}. */
     public void shun(@Nullable PeerId replica) {
         options.block(replica);

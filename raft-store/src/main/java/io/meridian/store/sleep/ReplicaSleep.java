@@ -69,6 +69,7 @@ public final class ReplicaSleep implements Residency.Host {
     private final NodeClock clock;
     private final SleepFolder folder;
     private final SleepRepair repair;
+    private final DiskStall stall;
     private final Map<Integer, Wake> wakes = new ConcurrentHashMap<>();
     private final Map<Integer, Long> wokenNanos = new ConcurrentHashMap<>();
     private final Map<Integer, Expiring> expiring = new ConcurrentHashMap<>();
@@ -108,6 +109,7 @@ public final class ReplicaSleep implements Residency.Host {
         this.folder = new SleepFolder(
                 replicaFolder.sleeping(), database -> state.residency().fileOf(database), clock);
         this.repair = new SleepRepair(group, replicaFolder, this, node, peers);
+        this.stall = new DiskStall(group, disk, clock);
     }
 
     /** Joins the node's scheduler, and starts to serve the state. */
@@ -132,6 +134,31 @@ public final class ReplicaSleep implements Residency.Host {
      */
     public void fallBackOn(BooleanSupplier fetcher) {
         fetchesSnapshot = fetcher;
+    }
+
+    /**
+     * Sets how the applier gives up the leadership while it waits for disk space.
+     *
+     * @param action returns whether the replica led
+     */
+    public void resignWith(BooleanSupplier action) {
+        stall.resignWith(action);
+    }
+
+    DiskStall stall() {
+        return stall;
+    }
+
+    /**
+     * Has a closed replica skip its remaining entries, and returns whether it is closed. Its databases can no longer
+     * sleep, so those entries could overflow the heap. The next start applies them.
+     */
+    boolean stopApplyingIfClosed() {
+        boolean isClosedNow = isClosed;
+        if (isClosedNow) {
+            var _ = state.stop("the node is closing");
+        }
+        return isClosedNow;
     }
 
     /** Whether the replica is closed, paused or has failed. */
@@ -376,7 +403,8 @@ public final class ReplicaSleep implements Residency.Host {
             return;
         }
         try {
-            requireSpace(bytes, Urgency.MEMORY_FULL);
+            boolean fitsHeap = node.fitsHeap(loading.residentBytes() + bytes);
+            requireSpace(bytes, fitsHeap ? Urgency.MEMORY_FULL : Urgency.ENTRY_WAITS);
             Departure departure = loading.residency().beginSleep(database);
             if (departure != null) {
                 folder.write(database, out -> SleepFile.write(departure, BooleanSupplier::getAsBoolean, out))
@@ -395,7 +423,11 @@ public final class ReplicaSleep implements Residency.Host {
             checkedBytes = Math.min(checkedBytes, bytes);
             return;
         }
-        node.makeRoom(this::isStopped);
+        // The node no longer counts a closed replica's bytes.
+        if (memory().sleepableBytes() > 0 && node.exceedsLimit(bytes) && stopApplyingIfClosed()) {
+            return;
+        }
+        node.makeRoom(this);
         checkedBytes = memory().residentBytes();
     }
 
@@ -456,7 +488,7 @@ public final class ReplicaSleep implements Residency.Host {
         for (SleepingKeys stub = stubOf(database); stub != null; stub = stubOf(database)) {
             repair.requireNotGivenUp(stub);
             long bytes = stub.bytes();
-            if (!node.reserve(bytes, isRequired, this::isStopped)) {
+            if (!node.reserve(bytes, isRequired, this)) {
                 throw new WakeException(FailureKind.OOM.failure("the database is asleep, and node " + node.self
                         + " has no memory for its " + bytes + " bytes"));
             }

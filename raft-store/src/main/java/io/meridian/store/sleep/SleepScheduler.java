@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -104,7 +103,6 @@ public final class SleepScheduler {
     private volatile IntFunction<SleepRule> rules = _ -> SleepRule.NEVER;
     private volatile IntSupplier databaseCount = () -> 0;
     private volatile long failedMillis = -FAILED_MILLIS;
-    private volatile long stalledMillis = -FAILED_MILLIS;
     private volatile long nextReliefMillis;
 
     // The databases that were put to sleep for room although they were in use.
@@ -348,14 +346,12 @@ public final class SleepScheduler {
     }
 
     /**
-     * Blocks until the resident databases are within the limit, or none is left that can sleep. The caller must hold
-     * no group's lock.
-     *
-     * @param isCancelled ends the wait for a disk that has no space
+     * Blocks a replica's applier until the resident databases are within the limit, or none is left that can sleep. It
+     * must hold no group's lock.
      */
-    void makeRoom(BooleanSupplier isCancelled) {
+    void makeRoom(ReplicaSleep replica) {
         if (exceedsLimit(0) && sum(StateMemory::sleepableBytes) > 0) {
-            var _ = reserve(0, true, isCancelled);
+            var _ = reserve(0, true, replica);
         }
     }
 
@@ -363,53 +359,80 @@ public final class SleepScheduler {
      * Makes room for a database that is about to be loaded; {@link #release} must follow if this returns true. The
      * caller must hold no group's lock.
      *
-     * @param isRequired whether a committed entry needs it. It is then never refused, but waits while the heap has no
-     *     room and the disk none either
+     * @param isRequired whether a committed entry needs it, and the caller is the replica's applier. It then waits
+     *     while the heap has no room and the disk none either, and is refused only if the replica is closed
      */
-    boolean reserve(long bytes, boolean isRequired, BooleanSupplier isCancelled) {
-        if (!isRequired && sum(StateMemory::pinnedBytes) + bytes > heapLimit()) {
-            // It cannot fit, so no other database is put to sleep for it.
-            return false;
+    boolean reserve(long bytes, boolean isRequired, ReplicaSleep replica) {
+        if (!isRequired) {
+            // If it cannot fit, no other database is put to sleep for it.
+            return sum(StateMemory::pinnedBytes) + bytes <= heapLimit() && awaitRoom(bytes, false, replica);
         }
+        try {
+            return awaitRoom(bytes, true, replica);
+        } finally {
+            replica.stall().end(!replica.isStopped());
+        }
+    }
+
+    private boolean awaitRoom(long bytes, boolean isRequired, ReplicaSleep replica) {
         while (true) {
+            boolean lacksDisk = false;
             makingRoom.lock();
             try {
                 boolean hasFailed = sleepUntilRoomFor(bytes, Urgency.MEMORY_FULL);
                 if (isRequired && hasFailed && !fitsHeap(bytes)) {
                     hasFailed = sleepUntilRoomFor(bytes, Urgency.ENTRY_WAITS);
-                    if (hasFailed && !fitsHeap(bytes) && !canWrite()) {
-                        stalledMillis = millis();
-                    }
+                    lacksDisk = hasFailed && !canWrite();
                 }
                 boolean fits = !exceedsLimit(bytes);
+                boolean fitsHeap = fitsHeap(bytes);
                 boolean isAlone = reservedBytes.get() == 0;
 
-                if (fits || (fitsHeap(bytes) && (isAlone || isRequired))) {
+                // Checked after the figures were read, because those leave out a closed replica.
+                if (isRequired && replica.stopApplyingIfClosed()) {
+                    return false;
+                }
+                if (fits || (fitsHeap && (isAlone || isRequired))) {
                     reservedBytes.addAndGet(bytes);
                     return true;
                 }
-                if ((isAlone && !(isRequired && hasFailed)) || isCancelled.getAsBoolean()) {
+                if ((isAlone && !(isRequired && hasFailed)) || replica.isStopped()) {
                     reservedBytes.addAndGet(isRequired ? bytes : 0);
                     return isRequired;
                 }
             } finally {
                 makingRoom.unlock();
             }
+            if (lacksDisk) {
+                replica.stall().record(bytesToWriteFor(bytes));
+            }
             // Another wake may end, and its database can then sleep; or the disk may get space.
             LockSupport.parkNanos(canWrite() ? PAUSE_NANOS : 50 * PAUSE_NANOS);
         }
     }
 
-    private boolean fitsHeap(long bytes) {
+    /** Whether the resident databases, those that are waking and this many more bytes leave enough of the heap free. */
+    boolean fitsHeap(long bytes) {
         return residentBytes() + reservedBytes.get() + bytes <= heapLimit();
+    }
+
+    /** The size of the databases that must sleep before this many more bytes fit in the heap. */
+    private long bytesToWriteFor(long bytes) {
+        long freed = 0;
+        for (Victim victim : leastRecentlyUsed()) {
+            if (fitsHeap(bytes - freed)) {
+                break;
+            }
+            freed += victim.database.bytes();
+        }
+        return freed;
     }
 
     /** Why a replica has stopped applying its log; empty if none has. */
     public Optional<String> stallReason() {
-        return millis() - stalledMillis < FAILED_MILLIS
-                ? Optional.of(
-                        "a replica waits for disk space to put databases to sleep, because its log needs their memory")
-                : Optional.empty();
+        return replicas.stream()
+                .flatMap(replica -> replica.stall().reason().stream())
+                .findFirst();
     }
 
     void release(long bytes) {
