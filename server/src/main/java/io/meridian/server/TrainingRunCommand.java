@@ -3,6 +3,7 @@ package io.meridian.server;
 
 import io.meridian.server.demo.DemoCluster;
 import io.meridian.server.demo.DemoSettings;
+import io.meridian.server.demo.RestartTraining;
 import io.meridian.server.demo.TrainingRun;
 import io.meridian.server.demo.WideArea;
 import io.meridian.server.log.Logs;
@@ -42,6 +43,7 @@ final class TrainingRunCommand implements Callable<Integer> {
             }
             new TrainingRun(cluster, seconds).run();
         }
+        RestartTraining.run(data.resolve("restart"));
         return ExitCode.OK;
     }
 }

@@ -4,16 +4,10 @@ package io.meridian.server.demo;
 import io.meridian.metadata.HostPort;
 import io.meridian.server.demo.DemoCluster.Member;
 import io.meridian.store.Replica;
-import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -50,7 +44,9 @@ public final class TrainingRun {
 
     /** Runs until the time is up; throws if a client gets an error. */
     public void run() throws IOException, InterruptedException {
-        fill(cluster.members().getFirst().resp());
+        try (DemoClient client = new DemoClient(cluster.members().getFirst().resp())) {
+            fill(client, KEYS);
+        }
         probe(cluster.members().getFirst().admin());
         endNanos = System.nanoTime() + seconds * 1_000_000_000L;
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -105,24 +101,22 @@ public final class TrainingRun {
         return "key:" + ThreadLocalRandom.current().nextInt(KEYS);
     }
 
-    private static void fill(InetSocketAddress address) throws IOException {
-        try (DemoClient client = new DemoClient(address)) {
-            for (int first = 0; first < KEYS; first += FILLING_PIPELINE) {
-                for (int i = 0; i < FILLING_PIPELINE; i++) {
-                    client.send("SET", "key:" + (first + i), VALUE);
-                }
-                for (int i = 0; i < FILLING_PIPELINE; i++) {
-                    client.reply();
-                }
+    /** Writes this many keys, a multiple of 1,000. */
+    static void fill(DemoClient client, int keys) throws IOException {
+        for (int first = 0; first < keys; first += FILLING_PIPELINE) {
+            for (int i = 0; i < FILLING_PIPELINE; i++) {
+                client.send("SET", "key:" + (first + i), VALUE);
+            }
+            for (int i = 0; i < FILLING_PIPELINE; i++) {
+                client.reply();
             }
         }
     }
 
     /** Sends the liveness probe that an orchestrator sends from the start. */
     private static void probe(HostPort admin) throws IOException {
-        try (Socket socket = new Socket(admin.host(), admin.port())) {
-            InputStream in = new BufferedInputStream(socket.getInputStream());
-            exchange(socket, in, "GET /livez", "");
+        try (DemoHttpClient client = new DemoHttpClient(admin, "")) {
+            client.call("GET /livez", "");
         }
     }
 
@@ -169,45 +163,12 @@ public final class TrainingRun {
     }
 
     private void rest(InetSocketAddress address) throws IOException {
-        try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
-            socket.setTcpNoDelay(true);
-            InputStream in = new BufferedInputStream(socket.getInputStream());
+        try (DemoHttpClient client = new DemoHttpClient(address, DemoCluster.TOKEN)) {
             while (hasTimeLeft()) {
-                exchange(socket, in, "GET /get/" + key(), "");
-                exchange(socket, in, "POST /", "[\"SET\",\"" + key() + "\",\"" + VALUE + "\"]");
-                exchange(socket, in, "POST /pipeline", "[[\"SET\",\"k\",\"1\"],[\"GET\",\"k\"]]");
+                client.call("GET /get/" + key(), "");
+                client.call("POST /", "[\"SET\",\"" + key() + "\",\"" + VALUE + "\"]");
+                client.call("POST /pipeline", "[[\"SET\",\"k\",\"1\"],[\"GET\",\"k\"]]");
             }
         }
-    }
-
-    private static void exchange(Socket socket, InputStream in, String request, String body) throws IOException {
-        String head = request + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + DemoCluster.TOKEN
-                + "\r\nUpstash-Encoding: base64\r\nContent-Length: " + body.length() + "\r\n\r\n";
-        socket.getOutputStream().write((head + body).getBytes(StandardCharsets.US_ASCII));
-        String status = line(in);
-        if (!status.contains(" 200 ")) {
-            throw new IOException(request + ": " + status);
-        }
-        int length = 0;
-        for (String header = line(in); !header.isEmpty(); header = line(in)) {
-            if (header.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
-                length = Integer.parseInt(
-                        header.substring(header.indexOf(':') + 1).strip());
-            }
-        }
-        in.skipNBytes(length);
-    }
-
-    private static String line(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0) {
-                throw new EOFException("the connection closed");
-            }
-            if (b != '\r') {
-                line.append((char) b);
-            }
-        }
-        return line.toString();
     }
 }
