@@ -3,11 +3,13 @@ package io.meridian.metadata;
 
 import io.meridian.engine.DatabaseMap;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -134,7 +136,8 @@ public final class Catalog {
     /** Adds a database, or replaces the one with its id. Throws if another database has its name or a token. */
     public synchronized void put(Database database) {
         Database before = byId.get(database.id());
-        if (database.equals(before)) {
+        // The null check spares a starting node the slow first call of a record's equals.
+        if (before != null && before.equals(database)) {
             return;
         }
         checkUnique(database);
@@ -159,11 +162,10 @@ public final class Catalog {
         if (byName.getOrDefault(database.name(), database).id() != database.id()) {
             throw new IllegalArgumentException("database " + database.name() + " occurs twice");
         }
-        List<AccessToken> own = database.users().stream().map(User::token).toList();
+        Set<AccessToken> own = new HashSet<>();
         for (User user : database.users()) {
             Login other = logins.get(user.token());
-            if (own.indexOf(user.token()) != own.lastIndexOf(user.token())
-                    || (other != null && other.database().id() != database.id())) {
+            if (!own.add(user.token()) || (other != null && other.database().id() != database.id())) {
                 throw new IllegalArgumentException(
                         "the access token of user " + user.name() + " of " + database.name() + " occurs twice");
             }

@@ -8,6 +8,7 @@ import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.Digest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -46,12 +47,21 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, List<C
 
     /** The number of keys, including expired ones. */
     public long size() {
-        return numbered.stream().mapToLong(Counts::size).sum();
+        return sum(Counts::size);
     }
 
     /** The heap bytes that the keys and values take when awake. */
     public long bytes() {
-        return numbered.stream().mapToLong(Counts::bytes).sum();
+        return sum(Counts::bytes);
+    }
+
+    /** A loop, because a starting node calls this for every stub before the JIT compiler has optimized streams. */
+    private long sum(ToLongFunction<Counts> field) {
+        long sum = 0;
+        for (Counts counts : numbered) {
+            sum += field.applyAsLong(counts);
+        }
+        return sum;
     }
 
     /** The name of the file with these keys. Files of one group that have the same name hold the same keys. */

@@ -155,10 +155,18 @@ public final class SleepFolder {
 
     /** Atomically replaces a file with a link to another one. */
     void replaceWithLink(SleepingKeys stub, Path link, Path existing) throws IOException {
-        if (!Files.exists(link) || !Files.isSameFile(link, existing)) {
+        if (!isSameFile(link, existing)) {
             Path temporary = temporaryFile(stub.database());
             link(temporary, existing);
             Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private static boolean isSameFile(Path one, Path other) throws IOException {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (NoSuchFileException _) {
+            return false;
         }
     }
 
