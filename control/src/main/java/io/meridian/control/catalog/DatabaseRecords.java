@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.common.ControlException.Kind;
 import io.meridian.control.records.RecordBatch;
+import io.meridian.control.records.RecordCache;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.Bytes;
@@ -49,7 +50,7 @@ public final class DatabaseRecords {
     private static final String DELETED = "deleted/";
     private static final int PAGE_IDS = 1_024;
 
-    private final RecordStore store;
+    private final RecordCache cache;
     private final Map<Integer, Known> byId = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> byUuid = new ConcurrentHashMap<>();
     private final Map<String, Set<Integer>> byOwner = new ConcurrentHashMap<>();
@@ -62,9 +63,9 @@ public final class DatabaseRecords {
      */
     record Known(DatabaseRecord record, Database database, int hash) {}
 
-    public DatabaseRecords(RecordStore store) {
-        this.store = store;
-        store.onChange(this::changed);
+    public DatabaseRecords(RecordCache cache) {
+        this.cache = cache;
+        cache.onChange(this::changed);
     }
 
     /** Whether the value of this key in the record store is a {@link DatabaseRecord}. */
@@ -173,7 +174,7 @@ public final class DatabaseRecords {
 
     /** The revision of the store at which a record last changed; 0 if there is no such record. */
     long storedRevision(int id) {
-        return store.get(RECORD + id).map(StoredRecord::revision).orElse(0L);
+        return cache.get(RECORD + id).map(StoredRecord::revision).orElse(0L);
     }
 
     /** Whether a database has been deleted, or is being deleted. */
@@ -185,7 +186,7 @@ public final class DatabaseRecords {
 
     /** Whether a database's deletion is complete. */
     public boolean isGone(int id) {
-        StoredRecord page = id < 0 ? null : store.get(deletedKey(id)).orElse(null);
+        StoredRecord page = id < 0 ? null : cache.get(deletedKey(id)).orElse(null);
         int bit = id % PAGE_IDS;
         // The layout of BitSet.toByteArray.
         return page != null
@@ -195,13 +196,13 @@ public final class DatabaseRecords {
 
     /** Whether any database's deletion is complete. */
     public boolean isAnyGone() {
-        return store.stream(DELETED).findAny().isPresent();
+        return cache.withPrefix(DELETED).findAny().isPresent();
     }
 
     /** The deleted ids of adopted databases. */
     IntStream goneAdoptedIds() {
         return IntStream.rangeClosed(0, DatabaseIds.CONFIGURED_MAX / PAGE_IDS)
-                .flatMap(page -> bitsOf(store.get(DELETED + page).map(StoredRecord::value)).stream()
+                .flatMap(page -> bitsOf(cache.get(DELETED + page).map(StoredRecord::value)).stream()
                         .map(bit -> page * PAGE_IDS + bit));
     }
 

@@ -71,10 +71,12 @@ public final class ManagedDatabases {
         void run(DatabaseRecord record) throws IOException, InterruptedException, TimeoutException;
     }
 
-    public ManagedDatabases(Settings settings, GroupCalls groups, RecordStore store, Catalog catalog) {
+    /** @param records must follow the store's copy */
+    public ManagedDatabases(
+            Settings settings, GroupCalls groups, RecordStore store, DatabaseRecords records, Catalog catalog) {
         this.groups = groups;
         this.store = store;
-        this.records = new DatabaseRecords(store);
+        this.records = records;
         this.copies = new GroupRecords(groups);
         this.repairs = new Repairs(groups, store, records, copies);
         this.tokens = new TokenIssuer(settings.tokenKey());

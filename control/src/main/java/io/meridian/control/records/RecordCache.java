@@ -4,6 +4,7 @@ package io.meridian.control.records;
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.RecordTable;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's copy of all records, in memory. One thread at a time changes it; reads take no lock. */
-final class RecordCache {
+public final class RecordCache {
     private static final Logger LOG = LoggerFactory.getLogger(RecordCache.class);
 
     private final ConcurrentNavigableMap<String, StoredRecord> records = new ConcurrentSkipListMap<>();
@@ -37,11 +38,23 @@ final class RecordCache {
      */
     record Update(Timeline timeline, long revision, boolean isComplete, List<RecordTable.Entry> entries) {}
 
-    Optional<StoredRecord> get(String key) {
+    RecordCache() {}
+
+    /** Loads the copy that the node has in its data directory, if any. Needs no other component of the node. */
+    public static RecordCache load(Path directory) {
+        RecordCache cache = new RecordCache();
+        try (RecordFile file = new RecordFile(directory)) {
+            file.read().ifPresent(cache::apply);
+        }
+        return cache;
+    }
+
+    public Optional<StoredRecord> get(String key) {
         return Optional.ofNullable(records.get(key));
     }
 
-    Stream<StoredRecord> withPrefix(String prefix) {
+    /** See {@link RecordStore#stream}. */
+    public Stream<StoredRecord> withPrefix(String prefix) {
         return records.tailMap(prefix).values().stream()
                 .takeWhile(record -> record.key().startsWith(prefix));
     }
@@ -64,7 +77,8 @@ final class RecordCache {
         return nextUpdate;
     }
 
-    synchronized void onChange(Consumer<List<RecordStore.Change>> listener) {
+    /** See {@link RecordStore#onChange}. */
+    public synchronized void onChange(Consumer<List<RecordStore.Change>> listener) {
         listeners.add(listener);
         listener.accept(records.values().stream()
                 .map(record -> new RecordStore.Change(record.key(), Optional.empty(), Optional.of(record)))

@@ -74,7 +74,7 @@ final class RecordFollower implements AutoCloseable {
     private volatile boolean hasFetched;
     private volatile boolean isAheadOfReplica;
 
-    /** Loads the copy from the data directory. */
+    /** @param directory where the copy is saved */
     RecordFollower(GroupCalls groups, RecordCache cache, Path directory) {
         this.groups = groups;
         this.cache = cache;

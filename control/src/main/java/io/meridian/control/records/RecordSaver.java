@@ -25,11 +25,9 @@ final class RecordSaver implements AutoCloseable {
     // Guarded by the monitor.
     private final List<RecordCache.Update> pending = new ArrayList<>();
 
-    /** Loads the copy from the data directory. */
     RecordSaver(RecordCache cache, Path directory) {
         this.cache = cache;
         this.file = new RecordFile(directory);
-        file.read().ifPresent(cache::apply);
     }
 
     /** Saves an update that the copy has just applied. Does not block. */

@@ -48,15 +48,20 @@ public final class RecordStore implements AutoCloseable {
     private static final Backoff CONFLICT_BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(64));
 
     private final GroupCalls groups;
-    private final RecordCache cache = new RecordCache();
+    private final RecordCache cache;
     private final RecordFollower follower;
 
     /** A change of one record: {@code before} is empty if it was added, and {@code after} if it was deleted. */
     public record Change(String key, Optional<StoredRecord> before, Optional<StoredRecord> after) {}
 
-    /** Loads the copy that the node has in its data directory. The first {@link #tick} starts to follow the group. */
-    public RecordStore(GroupCalls groups, Path directory) {
+    /**
+     * The first {@link #tick} starts to follow the group.
+     *
+     * @param cache the copy that was loaded from this data directory
+     */
+    public RecordStore(GroupCalls groups, RecordCache cache, Path directory) {
         this.groups = groups;
+        this.cache = cache;
         this.follower = new RecordFollower(groups, cache, directory);
     }
 

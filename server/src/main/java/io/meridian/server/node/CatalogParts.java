@@ -4,11 +4,13 @@ package io.meridian.server.node;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.catalog.AdoptOperation;
 import io.meridian.control.catalog.CatalogFollower;
+import io.meridian.control.catalog.DatabaseRecords;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.control.catalog.Reconciler;
 import io.meridian.control.common.GroupCalls;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.operation.OperationRegistry;
+import io.meridian.control.records.RecordCache;
 import io.meridian.control.records.RecordStore;
 import io.meridian.management.identity.Account;
 import io.meridian.management.identity.Owners;
@@ -16,9 +18,11 @@ import io.meridian.router.Router;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Store;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Wires the components that manage databases at run time, and keeps the router's catalog in step with them. */
 public final class CatalogParts implements AutoCloseable {
@@ -31,11 +35,24 @@ public final class CatalogParts implements AutoCloseable {
     private volatile Optional<DatabaseBackups> backups = Optional.empty();
     private volatile boolean isStarted;
 
-    /** Fills the catalog from the data directory, so that the node knows its databases before clients connect. */
-    CatalogParts(NodeConfig config, Store store, Router router) {
+    /** The records in the node's data directory, with those of databases parsed. */
+    record SavedRecords(RecordCache cache, DatabaseRecords databases) {
+        /** Loads them on a new thread. That takes long with many databases, and the replicas can load meanwhile. */
+        static CompletableFuture<SavedRecords> loadInBackground(Path directory) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        RecordCache cache = RecordCache.load(directory);
+                        return new SavedRecords(cache, new DatabaseRecords(cache));
+                    },
+                    task -> Thread.ofPlatform().daemon().name("records-load").start(task));
+        }
+    }
+
+    /** Fills the catalog from the saved records, so that the node knows its databases before clients connect. */
+    CatalogParts(NodeConfig config, Store store, Router router, SavedRecords saved) {
         this.accounts = config.management().api().accounts();
         this.groups = new GroupCalls(router);
-        this.records = new RecordStore(groups, config.data());
+        this.records = new RecordStore(groups, saved.cache(), config.data());
         ManagedDatabases.Settings settings = new ManagedDatabases.Settings(
                 config.catalog().tokenKey(),
                 config.catalog().databasesMax(),
@@ -45,7 +62,7 @@ public final class CatalogParts implements AutoCloseable {
         config.timeouts()
                 .staleCredentials()
                 .ifPresent(router.credentials().users().stalenessLimit()::set);
-        this.databases = new ManagedDatabases(settings, groups, records, router.catalog());
+        this.databases = new ManagedDatabases(settings, groups, records, saved.databases(), router.catalog());
         this.follower = new CatalogFollower(groups, records, databases.records(), router.catalog());
         this.reconciler = new Reconciler(store, groups, records, databases);
         store.sleep().rules(new SleepRules(config, router.catalog()));
