@@ -61,9 +61,6 @@ public final class SleepScheduler {
     /** After a file could not be written, no database counts as able to sleep for this long. */
     private static final long FAILED_MILLIS = 5_000;
 
-    /** The decoder is not warmed up this soon after the start, when the processors are needed for the logs. */
-    private static final long WARM_UP_AFTER_MILLIS = 2_000;
-
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
@@ -167,7 +164,7 @@ public final class SleepScheduler {
 
     /** Warms up the decoder in the background, once. Call it repeatedly while a database is asleep. */
     void warmUp(CommandTable commands) {
-        if (!hasWarmedUp.get() && millis() >= WARM_UP_AFTER_MILLIS && hasWarmedUp.compareAndSet(false, true)) {
+        if (!hasWarmedUp.get() && hasWarmedUp.compareAndSet(false, true)) {
             wakers.execute(() -> Callbacks.run(() -> DecoderWarmUp.run(commands, decoders)));
         }
     }
