@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,7 @@ public final class ChaosScenario {
             log("running without faults");
             verdicts.put("peace", checkBaseline());
             changes.ifPresent(operator -> operator.start(log));
-            faults.run(settings.faultDuration(), settings.awaited(), never);
+            faults.run(settings.faultDuration(), faultsToAwait(), never);
             changes.ifPresent(operator -> verdicts.put(operator.name(), operator.finish()));
             if (!settings.awaited().isEmpty()) {
                 verdicts.put("awaited faults", Coverage.checkAwaited(settings.awaited(), faults.injected()));
@@ -219,6 +220,15 @@ public final class ChaosScenario {
                         ? new Verdict.Holds("no client failed")
                         : new Verdict.Broken(String.join("\n", problems)));
         verdicts.putAll(Checks.of(history));
+    }
+
+    /** Includes the leader kill if the coverage check requires it: a membership change can defer it for a whole run. */
+    private List<Fault> faultsToAwait() {
+        List<Fault> awaited = new ArrayList<>(settings.awaited());
+        if (settings.faultDuration().compareTo(Coverage.LEADER_KILL_REQUIRED_AFTER) >= 0) {
+            awaited.add(FaultTable.FIRST);
+        }
+        return awaited;
     }
 
     /**
