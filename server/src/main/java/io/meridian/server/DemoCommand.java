@@ -5,6 +5,7 @@ import io.meridian.server.cli.DemoAccount;
 import io.meridian.server.demo.DemoCheck;
 import io.meridian.server.demo.DemoCluster;
 import io.meridian.server.demo.DemoFolder;
+import io.meridian.server.demo.DemoInput;
 import io.meridian.server.demo.DemoPage;
 import io.meridian.server.demo.DemoSettings;
 import io.meridian.server.demo.WideArea;
@@ -33,6 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "demo",
         description = "Runs a multi-region cluster in one process, for trying out or as a self-check.",
+        footer = "%nWhile it runs, it reads the lines 'kill NODE' and 'start NODE' from standard input.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class DemoCommand implements Callable<Integer> {
@@ -60,8 +62,8 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--console-port",
             paramLabel = "PORT",
-            description = "Port of the management API; 0: any free port (default: 8000; any free port if that is "
-                    + "taken, or if --rest-port is 0)")
+            description = "The first node's port for the console and the management API; 0: any free port (default: "
+                    + "8000; any free port if that is taken, or if --rest-port is 0)")
     private @Nullable Integer consolePort;
 
     @Option(
@@ -196,7 +198,9 @@ final class DemoCommand implements Callable<Integer> {
             page.table();
             page.tour();
             page.linesToPaste();
+            page.console();
             out.flush();
+            new DemoInput(cluster, out).follow(System.in);
             stopping.await();
             out.println("stopping");
             out.flush();

@@ -124,7 +124,11 @@ final class DemoIT {
         String environment = "";
 
         try (ServerProcess demo = start(options)) {
-            demo.awaitLine(line -> line.equals("Ctrl-C stops it."));
+            String link = demo.awaitLine(line -> line.contains("/console/#token="));
+            assertThat(link.strip())
+                    .isEqualTo("http://127.0.0.1:" + (resp + 2) + "/console/#token=demo-operator-token");
+            // The demo outlives its input.
+            demo.closeInput();
             String page = demo.log();
             assertThat(page).contains("\n" + row("us", resp, rest, "leader, learns eu", "demo-token"));
             assertThat(page).contains("\n" + row("eu", resp + 10, rest + 10, "leader, learns us", "demo-token-1"));
@@ -159,6 +163,9 @@ final class DemoIT {
                             "--config",
                             kept.resolve("eu-1.yaml").toString()))
                     .isZero();
+            assertThat(paste("curl -s -H 'Authorization: Bearer demo-operator-token' http://127.0.0.1:" + (resp + 2)
+                            + "/v2/account"))
+                    .contains("\"operator\":true");
             assertThat(run("database", "statement", "--url", "http://127.0.0.1:" + (resp + 2)))
                     .isZero();
             assertThat(output.toString()).contains("shop-", "COST USD");
@@ -180,7 +187,36 @@ final class DemoIT {
             String read = environment
                     + "curl -s -H \"Authorization: Bearer $UPSTASH_REDIS_REST_TOKEN\" $UPSTASH_REDIS_REST_URL/get/city";
             Await.until("the created database is back", () -> paste(read).equals("{\"result\":\"Porto\"}"));
+
+            killAndStartTheFirstNode(demo, resp);
         }
+    }
+
+    private static void killAndStartTheFirstNode(ServerProcess demo, int resp) throws Exception {
+        String other = demo.awaitLine(line -> line.startsWith("  eu-1 http://")).substring("  eu-1 ".length());
+        String probe = "curl -s -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer demo-operator-token' ";
+        for (String line : List.of("stop", "kill mars-1", "start us-1", "kill us-1", "kill us-1")) {
+            demo.type(line);
+        }
+        demo.awaitLine(line -> line.equals("Cannot kill us-1: it is not running."));
+
+        assertThat(demo.log())
+                .contains(
+                        "\nType 'kill NODE' or 'start NODE'.",
+                        "\nCannot kill mars-1: the nodes are us-1, eu-1.\n",
+                        "\nCannot start us-1: it is already running.\n",
+                        "\nKilled us-1.");
+        assertThat(paste("redis-cli -p " + resp + " PING || true")).contains("Connection refused");
+        assertThat(paste(probe + other + "/v2/account")).isEqualTo("200");
+
+        demo.type("start us-1");
+        demo.awaitLine(line -> line.startsWith("Started us-1: RESP 127.0.0.1:" + resp));
+
+        assertThat(paste(probe + "http://127.0.0.1:" + (resp + 2) + "/v2/account"))
+                .isEqualTo("200");
+        Await.until(
+                "the node has its data",
+                () -> paste("redis-cli -p " + resp + " GET city").equals("Lisbon\n"));
     }
 
     /** Starts the demo with the default SIGINT handler, which a test run in the background would otherwise not have. */

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -32,12 +33,20 @@ public final class DemoCluster implements AutoCloseable {
     /** The token of the default database; good enough for a cluster that listens on loopback only. */
     public static final String TOKEN = "demo-token";
 
+    /** The token of the operator {@code demo}, with which the printed link signs in to the console. */
+    public static final String OPERATOR_TOKEN = "demo-operator-token";
+
     private final DemoSettings settings;
     private final Path data;
     // Copy-on-write, so that client threads can read it while a node is killed.
     private volatile Map<String, Member> members = Map.of();
     private final TransportThreads peerThreads;
     private final EventLoops loops;
+    // Of all nodes, running or not, in the order of their first start. Complete before the cluster is published.
+    private final Map<String, NodeConfig> configs = new LinkedHashMap<>();
+    private Optional<Serving.Shared> shared = Optional.empty();
+    // Guarded by the monitor, which also serializes killing, restarting and closing.
+    private boolean isClosed;
 
     /** A node with its name and region. */
     public record Member(String region, String name, Node node) {
@@ -51,6 +60,11 @@ public final class DemoCluster implements AutoCloseable {
 
         public HostPort admin() {
             return node.adminAddress();
+        }
+
+        /** The URL of the node's {@code listen.console}, without a path. */
+        public String consoleUrl() {
+            return "http://" + node.consoleAddress().orElseThrow();
         }
 
         /** The node's role in the first group of a region. */
@@ -136,22 +150,34 @@ public final class DemoCluster implements AutoCloseable {
                 addresses.put(name, "127.0.0.1", port);
             }
         }
-        Serving.Shared shared = new Serving.Shared(
+        shared = Optional.of(new Serving.Shared(
                 addresses,
                 settings.wideArea().between(regions),
                 peerThreads,
                 loops,
                 regions.size(),
-                InstantSource.system());
+                InstantSource.system()));
         for (int i = 0; i < settings.regions().size(); i++) {
             for (int j = 0; j < settings.nodesPerRegion(); j++) {
                 DemoConfiguration node = DemoConfiguration.of(settings, i, j);
                 NodeConfig config = node.write(settings, data, peerPorts);
-                Map<String, Member> more = new LinkedHashMap<>(members);
-                more.put(node.node(), new Member(node.region(), node.node(), Node.start(config, Optional.of(shared))));
-                members = more;
+                configs.put(node.node(), config);
+                var _ = startNode(config);
             }
         }
+    }
+
+    private Member startNode(NodeConfig config) throws StartException {
+        Member member = new Member(config.region().name(), config.node().name(), Node.start(config, shared));
+        Map<String, Member> more = new LinkedHashMap<>(members);
+        more.put(member.name(), member);
+        members = more;
+        return member;
+    }
+
+    /** The names of all nodes, including those that were killed. */
+    List<String> names() {
+        return List.copyOf(configs.keySet());
     }
 
     /** The token of the database whose home is the i-th region. */
@@ -168,14 +194,6 @@ public final class DemoCluster implements AutoCloseable {
         return members.values().stream()
                 .filter(member -> member.node().isServing())
                 .toList();
-    }
-
-    /** The URL of the management API; empty if its node has been stopped. */
-    public Optional<String> apiUrl() {
-        return members().stream()
-                .flatMap(member -> member.node().consoleAddress().stream())
-                .map(address -> "http://" + address)
-                .findFirst();
     }
 
     public List<Member> in(String region) {
@@ -224,16 +242,36 @@ public final class DemoCluster implements AutoCloseable {
     }
 
     /** Cuts a node off immediately, as if its machine had lost power: leadership is not transferred. */
-    public void kill(Member member) {
+    public synchronized void kill(Member member) {
         Map<String, Member> left = new LinkedHashMap<>(members);
         left.remove(member.name());
         members = left;
-        member.node().serving().crash();
+        if (member.node().isServing()) {
+            member.node().serving().crash();
+        }
         member.node().close();
     }
 
+    /** Kills a node by name; false if it is not running. */
+    synchronized boolean kill(String name) {
+        Optional<Member> member = Optional.ofNullable(members.get(name));
+        member.ifPresent(this::kill);
+        return member.isPresent();
+    }
+
+    /** Starts a node again from its data; empty if it is running. */
+    synchronized Optional<Member> restart(String name) throws StartException {
+        if (isClosed) {
+            throw new StartException(ExitCode.UNAVAILABLE, "the demo is stopping");
+        }
+        return members.containsKey(name)
+                ? Optional.empty()
+                : Optional.of(startNode(Objects.requireNonNull(configs.get(name))));
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         List<CompletableFuture<?>> closing = new ArrayList<>();
         for (Member member : members.values()) {
             closing.add(CompletableFuture.runAsync(() -> member.node().close(), DemoCluster::startClosing));

@@ -30,6 +30,20 @@ record DemoConfiguration(String node, String region, int portOffset) {
               per-gib-month: 0.25
             """;
 
+    /**
+     * The console needs an operator, and an admin port with operators refuses other callers. The admin commands send
+     * the token "none" when they have no other, so the second operator keeps them working without one.
+     */
+    private static final String OPERATORS = """
+            operators:
+              demo:
+                token: %s
+                role: admin
+              anonymous:
+                token: none
+                role: admin
+            """.formatted(DemoCluster.OPERATOR_TOKEN);
+
     static DemoConfiguration of(DemoSettings settings, int region, int index) {
         String name = settings.regions().get(region);
         return new DemoConfiguration(DemoSettings.node(name, index), name, DemoSettings.portOffset(region, index));
@@ -67,6 +81,11 @@ record DemoConfiguration(String node, String region, int portOffset) {
         return port(settings.restPort());
     }
 
+    /** Not ephemeral, so that an open console finds its node again after a restart. */
+    private int consolePort(DemoSettings settings) {
+        return portOffset == 0 && settings.consolePort() != 0 ? settings.consolePort() : FreePorts.next();
+    }
+
     private int port(int first) {
         return first == 0 ? 0 : first + portOffset;
     }
@@ -84,7 +103,8 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(node)).append('\n');
         // Not ephemeral, so that the admin commands find it in this file.
         yaml.append("  admin: 127.0.0.1:").append(FreePorts.next()).append('\n');
-        yaml.append(portOffset == 0 ? "  console: 127.0.0.1:" + settings.consolePort() + "\n" : "");
+        yaml.append("  console: 127.0.0.1:").append(consolePort(settings)).append('\n');
+        yaml.append(OPERATORS);
         yaml.append(DemoManagement.yaml(settings));
         yaml.append(SAMPLE_PRICES);
         yaml.append("backup:\n  folder: ")

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** The demo's welcome text: where to connect, a write with remote reads of it, and commands to try. */
 public final class DemoPage {
@@ -142,10 +143,25 @@ public final class DemoPage {
                 DemoCluster.TOKEN, far.rest().getPort());
         out.printf("  curl http://%s/metrics%n", home.admin());
         out.println();
-        cluster.apiUrl().ifPresent(this::howToCreate);
+        howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
+        out.printf("To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n", home.name());
         out.println("Ctrl-C stops it.");
+    }
+
+    /** Prints each node's console port, and then the link that signs in. */
+    public void console() {
+        out.println();
+        out.println("Every node serves the console. While one is down, use the port of another:");
+        for (String region : cluster.settings().regions()) {
+            out.println(cluster.in(region).stream()
+                    .map(member -> "  " + member.name() + " " + member.consoleUrl())
+                    .collect(Collectors.joining()));
+        }
+        out.printf(
+                "%nOpen the console:%n%n    %s/console/#token=%s%n%n",
+                cluster.members().getFirst().consoleUrl(), DemoCluster.OPERATOR_TOKEN);
     }
 
     private void howToCreate(String url) {

@@ -12,7 +12,8 @@ import java.util.List;
  * @param groups per region, at least 1; each has a database
  * @param respPort the port of region 0, node 0; node j of region i adds 10 * i + j; 0 for any free ports
  * @param restPort the same for REST
- * @param consolePort the port of the management API, which only the first node serves; 0 for any free port
+ * @param consolePort the first node's port for the console and the management API; 0 for any free port. The other
+ *     nodes use free ports
  */
 public record DemoSettings(
         List<String> regions,

@@ -86,6 +86,16 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Writes a line to the process's standard input. */
+    public void type(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    public void closeInput() throws IOException {
+        process.getOutputStream().close();
+    }
+
     /** Sends SIGTERM. */
     public void terminate() {
         process.toHandle().destroy(); // Process.destroy would also close the output

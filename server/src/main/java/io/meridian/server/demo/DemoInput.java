@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.demo;
+
+import io.meridian.server.node.StartException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the lines {@code kill NODE} and {@code start NODE}, and answers each with one line. */
+public final class DemoInput {
+    private static final Logger LOG = LoggerFactory.getLogger(DemoInput.class);
+
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private final DemoCluster cluster;
+    private final PrintWriter out;
+
+    public DemoInput(DemoCluster cluster, PrintWriter out) {
+        this.cluster = cluster;
+        this.out = out;
+    }
+
+    /** Reads on a daemon thread until the input ends, which does not stop the demo. */
+    public void follow(InputStream input) {
+        BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
+        var _ = Thread.ofPlatform().daemon().name("demo-input").start(() -> {
+            try {
+                readAll(lines);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void readAll(BufferedReader lines) throws InterruptedException {
+        while (true) {
+            String line;
+            try {
+                line = lines.readLine();
+            } catch (IOException _) {
+                // A background job cannot read its terminal, and is not told when it returns to the foreground. The
+                // launcher ignores SIGTTIN, which would otherwise suspend the process here.
+                Thread.sleep(RETRY);
+                continue;
+            }
+            if (line == null) {
+                return;
+            }
+            if (!line.isBlank()) {
+                out.println(execute(line));
+                out.flush();
+            }
+        }
+    }
+
+    private String execute(String line) {
+        String[] words = line.strip().split("\\s+", -1);
+        if (words.length != 2 || !(words[0].equals("kill") || words[0].equals("start"))) {
+            return "Type 'kill NODE' or 'start NODE'. Ctrl-C stops the demo.";
+        }
+        String verb = words[0];
+        String node = words[1];
+        String refusal = "Cannot " + verb + " " + node + ": ";
+        if (!cluster.names().contains(node)) {
+            return refusal + "the nodes are " + String.join(", ", cluster.names()) + ".";
+        }
+        try {
+            if (verb.equals("kill")) {
+                return cluster.kill(node)
+                        ? "Killed " + node + ". 'start " + node + "' brings it back."
+                        : refusal + "it is not running.";
+            }
+            return cluster.restart(node)
+                    .map(member -> "Started " + node + ": " + endpoints(member))
+                    .orElse(refusal + "it is already running.");
+        } catch (StartException | RuntimeException failed) {
+            LOG.error("cannot {} {}", verb, node, failed);
+            return refusal + failed.getMessage();
+        }
+    }
+
+    private static String endpoints(DemoCluster.Member member) {
+        if (!member.node().isServing()) {
+            return "it is not serving yet; http://" + member.admin() + "/readyz says why.";
+        }
+        return "RESP 127.0.0.1:" + member.resp().getPort() + ", REST http://127.0.0.1:"
+                + member.rest().getPort() + ", console " + member.consoleUrl() + "/console/";
+    }
+}
