@@ -168,7 +168,7 @@ public final class CommandCommands {
                 "COUNT",
                 "    Return the number of commands.",
                 "DOCS [<command> ...]",
-                "    Return the summary, version and group of the given commands (default: all).",
+                "    Return the summary, version, group and arguments of the given commands (default: all).",
                 "GETKEYS <command> [<arg> ...]",
                 "    Extract the keys from a complete command.",
                 "GETKEYSANDFLAGS <command> [<arg> ...]",

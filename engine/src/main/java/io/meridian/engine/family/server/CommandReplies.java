@@ -54,6 +54,15 @@ final class CommandReplies {
             fields.add(bulk(spec.since()));
             fields.add(bulk("group"));
             fields.add(bulk(spec.family().group()));
+            if (spec.has(Flag.FROM_NODES)) {
+                fields.add(bulk("doc_flags"));
+                fields.add(new Reply.Members(List.of(status("syscmd"))));
+            }
+            List<Argument> arguments = CommandSyntax.of(spec.name());
+            if (!arguments.isEmpty()) {
+                fields.add(bulk("arguments"));
+                fields.add(Argument.reply(arguments));
+            }
             List<Command> subcommands = subcommands(spec, table).toList();
             if (!subcommands.isEmpty()) {
                 fields.add(bulk("subcommands"));

@@ -77,15 +77,25 @@ class CommandCommandsTest {
     }
 
     @Test
-    void docsReportSummarySinceAndGroup() {
+    void docsReportSummarySinceGroupAndArguments() {
         redis.run("COMMAND DOCS get nosuch client|id")
                 .isPairs(
                         "get",
-                        pairs("summary", "Returns the string stored at a key.", "since", "1.0.0", "group", "string"),
+                        pairs(
+                                "summary",
+                                "Returns the string stored at a key.",
+                                "since",
+                                "1.0.0",
+                                "group",
+                                "string",
+                                "arguments",
+                                new Reply.Array(List.of(pairs(
+                                        "name", "key", "type", "key", "display_text", "key", "key_spec_index", 0)))),
                         "client|id",
                         pairs("summary", "Returns this connection's ID.", "since", "5.0.0", "group", "connection"));
         redis.run("COMMAND DOCS nosuch").isPairs();
         assertThat(redis.run("COMMAND DOCS config").items().toString()).contains("subcommands", "config|get");
+        assertThat(redis.run("COMMAND DOCS meridian|move").items().toString()).contains("doc_flags", "syscmd");
         assertThat(redis.run("COMMAND DOCS").items())
                 .hasSize((int) (2 * redis.run("COMMAND COUNT").number()));
     }
@@ -96,6 +106,7 @@ class CommandCommandsTest {
                 .map(command -> command.spec().name())
                 .as("each needs a line in command-summaries.txt")
                 .isSubsetOf(CommandSummaries.all().keySet());
+        assertThat(CommandSummaries.all().values()).doesNotContain("");
     }
 
     @Test
