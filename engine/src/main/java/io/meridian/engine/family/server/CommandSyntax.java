@@ -4,12 +4,12 @@ package io.meridian.engine.family.server;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The commands' arguments for COMMAND DOCS. A line of command-syntax.txt is parsed when it is first needed. */
 final class CommandSyntax {
     private static final Map<String, String> LINES = CommandLines.load("command-syntax.txt");
-    private static final Map<String, List<Argument>> PARSED = new ConcurrentHashMap<>();
+    private static final Map<String, List<Argument>> PARSED = new ConcurrentSkipListMap<>();
 
     private CommandSyntax() {}
 

@@ -5,11 +5,11 @@ import io.meridian.engine.family.server.Argument.Flag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -119,7 +119,7 @@ final class SyntaxParser {
     }
 
     private static List<Argument> uniquelyNamed(List<Argument> siblings) {
-        Map<String, Integer> uses = new HashMap<>();
+        Map<String, Integer> uses = new TreeMap<>();
         List<Argument> named = new ArrayList<>();
         for (Argument argument : siblings) {
             int use = uses.merge(argument.name(), 1, Integer::sum);
