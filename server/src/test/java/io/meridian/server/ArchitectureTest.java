@@ -72,6 +72,7 @@ final class ArchitectureTest {
             control.move control.placement control.replay control.backup control.backup.database
 
             management.json management.identity management.audit management.api management.account management.plan
+            management.cluster
             management.region management.redis management.backup management.usage management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit

@@ -7,6 +7,7 @@ import io.meridian.metadata.Topology;
 import io.meridian.proto.Diagnostics;
 import io.meridian.proto.ReplicaDiagnostics;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +20,8 @@ import java.util.TreeMap;
  * @param reports by node name
  * @param unresponsive the remaining nodes of the topology, each with the reason why it sent no report
  */
-record ClusterDiagnostics(Topology topology, Map<String, Diagnostics> reports, Map<String, String> unresponsive) {
+public record ClusterDiagnostics(
+        Topology topology, Map<String, Diagnostics> reports, Map<String, String> unresponsive) {
     /** A replica updates its staleness ten times a second, and an election takes up to four seconds. */
     static final long STALE_MILLIS = 5_000;
 
@@ -37,10 +39,11 @@ record ClusterDiagnostics(Topology topology, Map<String, Diagnostics> reports, M
     }
 
     /** Empty if the node did not respond or has no such replica. */
-    Optional<ReplicaDiagnostics> replica(String node, Group group) {
+    public Optional<ReplicaDiagnostics> replica(String node, Group group) {
+        String name = group.id().toString();
         return Optional.ofNullable(reports.get(node)).stream()
                 .flatMap(report -> report.getReplicasList().stream())
-                .filter(replica -> replica.getGroup().equals(group.id().toString()))
+                .filter(replica -> replica.getGroup().equals(name))
                 .findFirst();
     }
 
@@ -49,7 +52,7 @@ record ClusterDiagnostics(Topology topology, Map<String, Diagnostics> reports, M
     }
 
     /** The healthy voters: they respond, can write, and are up to date. */
-    List<String> healthyVoters(Group group) {
+    public List<String> healthyVoters(Group group) {
         return names(group.voters()).stream()
                 .filter(node -> replica(node, group)
                         .filter(ClusterDiagnostics::isHealthy)
@@ -58,19 +61,37 @@ record ClusterDiagnostics(Topology topology, Map<String, Diagnostics> reports, M
                 .toList();
     }
 
-    static boolean isHealthy(ReplicaDiagnostics replica) {
+    /** Whether a replica is running and up to date. */
+    public static boolean isHealthy(ReplicaDiagnostics replica) {
         return replica.getServes()
                 && replica.getProblem().isEmpty()
                 && replica.getDegradation().isEmpty()
                 && replica.getStalenessMillis() <= STALE_MILLIS;
     }
 
-    /** Whether a node reports that it leads, or healthy replicas follow a leader that did not respond. */
     boolean hasLeader(Group group) {
-        return nodesOf(group).stream()
-                .flatMap(node -> replica(node, group).stream())
-                .anyMatch(replica ->
-                        replica.getLeads() || (isHealthy(replica) && unresponsive.containsKey(replica.getLeader())));
+        return leaderOf(group).isPresent();
+    }
+
+    /** The node that reports that it leads in the latest term, or else a silent one that a healthy replica follows. */
+    public Optional<String> leaderOf(Group group) {
+        Map<String, ReplicaDiagnostics> replicas = new TreeMap<>();
+        nodesOf(group).forEach(node -> replica(node, group).ifPresent(replica -> replicas.put(node, replica)));
+        Comparator<ReplicaDiagnostics> byTerm =
+                Comparator.comparingLong(replica -> replica.getPosition().getTerm());
+        return replicas.entrySet().stream()
+                .filter(entry -> entry.getValue().getLeads())
+                .max(Map.Entry.comparingByValue(byTerm))
+                .map(Map.Entry::getKey)
+                .or(() -> replicas.values().stream()
+                        .filter(replica -> isHealthy(replica) && unresponsive.containsKey(replica.getLeader()))
+                        .max(byTerm)
+                        .map(ReplicaDiagnostics::getLeader));
+    }
+
+    /** The nodes' own findings and those that follow from all reports together, worst first. */
+    public List<Finding> findings() {
+        return Diagnosis.findings(this);
     }
 
     /** The responding nodes, grouped by version. */

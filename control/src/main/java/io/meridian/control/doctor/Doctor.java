@@ -8,11 +8,14 @@ import io.grpc.stub.StreamObserver;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.OperationRegistry;
 import io.meridian.metadata.Topology;
+import io.meridian.proto.AuditLines;
+import io.meridian.proto.AuditRequest;
 import io.meridian.proto.BackupStorage;
 import io.meridian.proto.Diagnostics;
 import io.meridian.proto.DiagnosticsRequest;
 import io.meridian.proto.DoctorPeerGrpc;
 import io.meridian.proto.ReplicaDiagnostics;
+import io.meridian.proto.ReplicaPosition;
 import io.meridian.rpc.Broadcast;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -21,11 +24,8 @@ import io.meridian.store.common.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +43,7 @@ public final class Doctor {
 
     private final String self;
     private final String version;
+    private final RecentAudit audit;
     private final Checks checks = new Checks();
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
     // Null while the node starts or stops.
@@ -50,9 +51,18 @@ public final class Doctor {
     // Null if backups are not configured.
     private volatile @Nullable Supplier<BackupStorage> backupStorage;
 
-    public Doctor(String self, String version) {
+    public Doctor(String self, String version, RecentAudit audit) {
         this.self = self;
         this.version = version;
+        this.audit = audit;
+    }
+
+    String self() {
+        return self;
+    }
+
+    RecentAudit audit() {
+        return audit;
     }
 
     /**
@@ -104,11 +114,17 @@ public final class Doctor {
                     }
                 });
             }
+
+            @Override
+            public void readAudit(AuditRequest request, StreamObserver<AuditLines> answer) {
+                answer.onNext(audit.read(request));
+                answer.onCompleted();
+            }
         };
     }
 
     /** Runs the checks on a separate thread, because the calling thread also handles forwarded writes. */
-    private CompletableFuture<Diagnostics> diagnoseLocally(DiagnosticsRequest request) {
+    CompletableFuture<Diagnostics> diagnoseLocally(DiagnosticsRequest request) {
         StoreHealth vitals = attached;
         if (vitals == null) {
             return failure(Status.UNAVAILABLE, "it is starting or stopping");
@@ -154,7 +170,12 @@ public final class Doctor {
                     .setLevel(status.level())
                     .setLevelVersion(vitals.versionOf(status.level()))
                     .setProblem(status.problem().orElse(""))
-                    .setDegradation(status.degradation().orElse("")));
+                    .setDegradation(status.degradation().orElse(""))
+                    .setPosition(ReplicaPosition.newBuilder()
+                            .setTerm(replica.members().term())
+                            .setAppliedIndex(status.appliedIndex())
+                            .setCommittedIndex(status.committedIndex())
+                            .setMemoryBytes(replica.memoryBytes())));
         }
         return report.setVersion(version)
                 .setLevelKnown(vitals.levels().known())
@@ -163,8 +184,11 @@ public final class Doctor {
                 .build();
     }
 
-    /** Asks all nodes in parallel; blocks until all have responded or the timeout has elapsed. */
-    private ClusterDiagnostics askAll(StoreHealth vitals, Topology topology, boolean withFindings) {
+    /**
+     * Asks all nodes in parallel; blocks until all have responded or the timeout has elapsed. It opens new connections,
+     * and so notices a node that accepts none.
+     */
+    ClusterDiagnostics askAll(StoreHealth vitals, Topology topology, boolean withFindings) {
         DiagnosticsRequest request =
                 DiagnosticsRequest.newBuilder().setWithFindings(withFindings).build();
         List<ManagedChannel> channels = new ArrayList<>();
@@ -172,7 +196,8 @@ public final class Doctor {
             Broadcast<Diagnostics> sent = Broadcast.send(
                     topology.nodes().stream().map(node -> node.id().name()).toList(),
                     node -> node.equals(self) ? diagnoseLocally(request) : ask(vitals, node, request, channels));
-            return await(topology, sent);
+            NodeAnswers<Diagnostics> answers = NodeAnswers.await(sent, RESPONSE_TIMEOUT);
+            return new ClusterDiagnostics(topology, answers.replies(), answers.unresponsive());
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
@@ -186,28 +211,5 @@ public final class Doctor {
         }
         opened.add(channel);
         return Broadcast.unary(reply -> DoctorPeerGrpc.newStub(channel).examine(request, reply));
-    }
-
-    private static ClusterDiagnostics await(Topology topology, Broadcast<Diagnostics> sent) {
-        Broadcast.Results<Diagnostics> results;
-        try {
-            results = sent.await(RESPONSE_TIMEOUT);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            results = sent.results();
-        }
-        Map<String, String> silent = new TreeMap<>();
-        results.failures().forEach((node, failure) -> silent.put(node, describe(failure)));
-        return new ClusterDiagnostics(topology, new TreeMap<>(results.replies()), silent);
-    }
-
-    private static String describe(Throwable failure) {
-        if (failure instanceof TimeoutException) {
-            return "it does not respond within " + RESPONSE_TIMEOUT.toSeconds() + " s";
-        }
-        Status status = Status.fromThrowable(failure);
-        return status.getCode() == Status.Code.UNIMPLEMENTED
-                ? "its version does not support diagnostics"
-                : "it does not respond: " + status.getDescription();
     }
 }

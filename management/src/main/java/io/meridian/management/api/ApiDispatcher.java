@@ -12,6 +12,7 @@ import io.meridian.http.Response;
 import io.meridian.http.Route;
 import io.meridian.http.Routes;
 import io.meridian.management.audit.AuditTrail;
+import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.Principal;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
@@ -138,6 +139,10 @@ public final class ApiDispatcher {
     }
 
     private boolean sync(Endpoint endpoint) {
+        if (endpoint.permission() == Permission.VIEW_CLUSTER) {
+            // Operators come from the configuration, and need these answers most while the metadata group is down.
+            return true;
+        }
         if (!endpoint.permission().isChange()) {
             boolean isCurrent = store.trySync();
             if (!isCurrent && store.predatesFailover()) {

@@ -43,6 +43,9 @@ public record Principal(Kind kind, String name, String owner, TeamRole role, boo
 
     /** Why it lacks a permission; empty if it has it. */
     public Optional<String> refusal(Permission permission) {
+        if (permission == Permission.VIEW_CLUSTER && !isOperator()) {
+            return Optional.of("only an operator may see the cluster");
+        }
         if (isReadOnly && permission.isChange()) {
             // Upstash's MCP server looks for these first three words, and then hides its tools that write.
             return Optional.of("Readonly API key: "

@@ -120,6 +120,11 @@ public final class Members {
         return groupJoin.isLockedOut();
     }
 
+    /** The replica's Raft term; 0 before it starts. Does not block. */
+    public long term() {
+        return raft.storage().term();
+    }
+
     /** Reports the replica's state. Including the last index of each term may read from the disk. */
     public ReplicaReport report(boolean withTerms) {
         // Read first, so that the leader's pending change refers to this topology version or a later one.

@@ -26,6 +26,10 @@ public final class PersistentChannels implements AutoCloseable {
 
     private record Opened(PeerAddresses.HostPort address, ManagedChannel channel) {}
 
+    public PersistentChannels(PeerChannels peers, int inboundMessageBytesMax) {
+        this(peers, peers.addresses(), inboundMessageBytesMax);
+    }
+
     public PersistentChannels(PeerChannels peers, PeerAddresses addresses, int inboundMessageBytesMax) {
         this(node -> peers.open(node, inboundMessageBytesMax), addresses);
     }

@@ -3,6 +3,7 @@ package io.meridian.server.audit;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.meridian.control.doctor.RecentAudit;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.store.files.FileErrors;
@@ -34,6 +35,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private final String node;
     private final Optional<AuditFile> file;
     private final long periodNanos;
+    private final RecentAudit recent;
     private final Thread writer = Thread.ofPlatform().daemon().name("audit").unstarted(this::writeAll);
 
     // Guarded by the monitor, which is never held during I/O.
@@ -61,6 +63,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     AuditLog(String node, Optional<AuditFile> file, Duration period) {
         this.node = node;
         this.file = file;
+        this.recent = new RecentAudit(node);
         this.periodNanos = period.toNanos();
         this.periodEndNanos = System.nanoTime() + periodNanos;
     }
@@ -76,9 +79,19 @@ public final class AuditLog implements Audit, AutoCloseable {
     @Override
     public synchronized void record(AuditEvent event) {
         if (limiter.admit(event, waiting.size() < WAITING_MAX)) {
-            waiting.add(new Line(System.currentTimeMillis(), event, 0));
+            add(new Line(System.currentTimeMillis(), event, 0));
             notifyAll();
         }
+    }
+
+    /** The latest lines, including those that are not written yet. */
+    public RecentAudit recent() {
+        return recent;
+    }
+
+    private void add(Line line) {
+        waiting.add(line);
+        recent.add(line.epochMillis(), line.event(), line.more());
     }
 
     private void writeAll() {
@@ -98,7 +111,7 @@ public final class AuditLog implements Audit, AutoCloseable {
             if (isClosed || now - periodEndNanos >= 0) {
                 periodEndNanos = now + periodNanos;
                 long millis = System.currentTimeMillis();
-                limiter.endPeriod().forEach((event, more) -> waiting.add(new Line(millis, event, more)));
+                limiter.endPeriod().forEach((event, more) -> add(new Line(millis, event, more)));
             }
             if (isClosed || !waiting.isEmpty()) {
                 List<Line> lines = waiting;

@@ -2,6 +2,9 @@
 package io.meridian.server.node;
 
 import io.meridian.control.backup.database.DatabaseBackups;
+import io.meridian.control.controller.ChangeMonitor;
+import io.meridian.control.doctor.ClusterMonitor;
+import io.meridian.control.doctor.Doctor;
 import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
 import io.meridian.management.ManagementApi;
@@ -9,6 +12,7 @@ import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
+import io.meridian.management.cluster.ClusterEndpoints;
 import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
@@ -50,6 +54,7 @@ final class ConsoleListener implements AutoCloseable {
     private final NodeConfig config;
     private final Optional<Certificates> certificates;
     private final ManagementApi api;
+    private final ClusterMonitor monitor;
     // Confined to the listener's event loop.
     private final Map<String, Integer> connectionsByClient = new HashMap<>();
     private final HttpListener listener;
@@ -61,7 +66,8 @@ final class ConsoleListener implements AutoCloseable {
             Serving serving,
             DatabaseBackups backups,
             Optional<Certificates> certificates,
-            Audit audit)
+            Audit audit,
+            Doctor doctor)
             throws IOException {
         this.config = config;
         this.certificates = certificates;
@@ -85,6 +91,14 @@ final class ConsoleListener implements AutoCloseable {
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>(
                 new BackupEndpoints(api.lookup(), serving.catalog().databases(), backups).all());
+        this.monitor = new ClusterMonitor(doctor, serving.store(), serving::topology);
+        endpoints.addAll(new ClusterEndpoints(
+                        monitor,
+                        new ChangeMonitor(serving.metadata()),
+                        serving.router().catalog(),
+                        serving.catalog().databases().records(),
+                        serving.placement().locations())
+                .all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(
@@ -149,6 +163,7 @@ final class ConsoleListener implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             listener.close();
+            monitor.close();
         }
     }
 }

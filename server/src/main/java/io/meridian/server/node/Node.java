@@ -90,7 +90,7 @@ public final class Node implements AutoCloseable {
         this.given = given;
         this.meters = newMeters(config);
         this.audit = new AuditLog(config.node().name(), config.admin().auditFile());
-        this.doctor = new Doctor(config.node().name(), Version.text());
+        this.doctor = new Doctor(config.node().name(), Version.text(), audit.recent());
         this.observability =
                 new Observability(audit, config.admin().tracesEndpoint().map(this::startTracer), doctor);
         this.operations = new OperationRegistry(
@@ -402,7 +402,8 @@ public final class Node implements AutoCloseable {
 
     private void startConsole(HostPort address, Serving serving, DatabaseBackups backups) throws StartException {
         ConsoleListener console = listening(
-                "listen.console", () -> new ConsoleListener(address, config, serving, backups, certificates, audit));
+                "listen.console",
+                () -> new ConsoleListener(address, config, serving, backups, certificates, audit, doctor));
         started("console port", console);
         consoleAddress = Optional.of(console.address());
     }

@@ -5,6 +5,7 @@ import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
+import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.TimeCheck;
 import io.meridian.metadata.Catalog;
@@ -20,7 +21,7 @@ import java.util.Optional;
 public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor) {
     /** No auditing or tracing, and an unused doctor. */
     static Observability none() {
-        return new Observability(Audit.NONE, Optional.empty(), new Doctor("", ""));
+        return new Observability(Audit.NONE, Optional.empty(), new Doctor("", "", new RecentAudit("")));
     }
 
     /** Registers the checks that every node has. */

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.cluster;
+
+import io.meridian.control.catalog.DatabaseRecords;
+import io.meridian.control.controller.ChangeMonitor;
+import io.meridian.control.doctor.ClusterMonitor;
+import io.meridian.control.doctor.RecentAudit;
+import io.meridian.control.placement.Locations;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.ApiErrors;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.Permission;
+import io.meridian.metadata.Catalog;
+import io.meridian.proto.AuditRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+
+/** The routes below {@code /v2/cluster}. None changes anything, and none needs a leader. */
+public final class ClusterEndpoints {
+    private static final List<String> AUDIT_KINDS = List.of("order", "command", "login");
+    private static final int AUDIT_LINES_DEFAULT = 100;
+
+    private final ClusterMonitor monitor;
+    private final ChangeMonitor changes;
+    private final Catalog catalog;
+    private final DatabaseRecords records;
+    private final Locations locations;
+
+    public ClusterEndpoints(
+            ClusterMonitor monitor,
+            ChangeMonitor changes,
+            Catalog catalog,
+            DatabaseRecords records,
+            Locations locations) {
+        this.monitor = monitor;
+        this.changes = changes;
+        this.catalog = catalog;
+        this.records = records;
+        this.locations = locations;
+    }
+
+    public List<Endpoint> all() {
+        return List.of(
+                route("getClusterStatus", "status", "Shows the regions, nodes, groups and replicas.")
+                        .returns(ClusterStatus.class, _ -> ClusterStatus.of(monitor.self(), monitor.status())),
+                route("runDoctor", "doctor", "Runs the doctor's checks on all nodes, which takes seconds.")
+                        .returns(DoctorReport.class, call -> DoctorReport.of(monitor.examine(), isAdmin(call))),
+                route("getClusterMoves", "moves", "Shows the running and queued moves and changes.")
+                        .returns(
+                                ClusterMoves.class,
+                                _ -> ClusterMoves.of(changes.progress(), catalog, records, locations)),
+                route("getClusterAudit", "audit", "Merges the latest lines of the nodes' audit logs. Role admin only.")
+                        .query("kind", "One of " + String.join(", ", AUDIT_KINDS) + "; all by default.")
+                        .query(
+                                "limit",
+                                "From 1 to " + RecentAudit.LINES_MAX + "; " + AUDIT_LINES_DEFAULT + " by default.")
+                        .returns(ClusterAudit.class, this::audit));
+    }
+
+    private static Endpoint.Builder route(String name, String path, String summary) {
+        return Endpoint.named(name, summary, Permission.VIEW_CLUSTER).at(HttpMethod.GET, "/v2/cluster/" + path);
+    }
+
+    /** The caller is an operator, and every role but admin is read-only. */
+    private static boolean isAdmin(ApiCall call) {
+        return !call.principal().isReadOnly();
+    }
+
+    private ClusterAudit audit(ApiCall call) {
+        if (!isAdmin(call)) {
+            throw ApiErrors.forbidden("the nodes' audit logs require the role 'admin'");
+        }
+        String kind = call.query("kind").orElse("");
+        if (!kind.isEmpty() && !AUDIT_KINDS.contains(kind)) {
+            throw ApiErrors.invalid("the parameter 'kind' must be one of " + String.join(", ", AUDIT_KINDS));
+        }
+        int limit = call.count("limit", AUDIT_LINES_DEFAULT);
+        if (limit < 1 || limit > RecentAudit.LINES_MAX) {
+            throw ApiErrors.invalid("the parameter 'limit' must be from 1 to " + RecentAudit.LINES_MAX);
+        }
+        return ClusterAudit.of(
+                monitor.audit(
+                        AuditRequest.newBuilder().setKind(kind).setLimit(limit).build()),
+                limit);
+    }
+}
