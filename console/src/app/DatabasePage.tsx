@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useQuery } from "@tanstack/react-query";
+import {
+  Activity,
+  ChartLine,
+  DatabaseZap,
+  FolderTree,
+  MapPin,
+  Plug,
+  Settings,
+  SquareTerminal,
+  type LucideIcon,
+} from "lucide-react";
+import { lazy, type ComponentType, type ReactNode } from "react";
+import { Link, Redirect } from "wouter";
+import { useCaller, type Caller } from "../api/caller";
+import { DatabaseContext, databaseQuery, type Database } from "../api/database";
+import { ApiError } from "../api/http";
+import { paths, type DatabaseTab } from "../lib/paths";
+import { useTitle } from "../lib/useTitle";
+import { Badge, NavTabs } from "../ui/layout";
+import { EmptyState, QueryView } from "../ui/states";
+import { ViewBoundary } from "./ViewBoundary";
+
+interface View {
+  tab: DatabaseTab;
+  label: string;
+  icon: LucideIcon;
+  component: ComponentType;
+  requires?: keyof Caller;
+}
+
+const VIEWS: readonly View[] = [
+  { tab: "connect", label: "Connect", icon: Plug, component: lazy(() => import("../connect/ConnectView")) },
+  {
+    tab: "data",
+    label: "Data",
+    icon: FolderTree,
+    component: lazy(() => import("../keys/DataView")),
+    requires: "canReadData",
+  },
+  {
+    tab: "cli",
+    label: "CLI",
+    icon: SquareTerminal,
+    component: lazy(() => import("../cli/CliView")),
+    requires: "canReadData",
+  },
+  { tab: "usage", label: "Usage", icon: ChartLine, component: lazy(() => import("../usage/UsageView")) },
+  {
+    tab: "diagnostics",
+    label: "Diagnostics",
+    icon: Activity,
+    component: lazy(() => import("../diagnostics/DiagnosticsView")),
+    requires: "canReadData",
+  },
+  {
+    tab: "settings",
+    label: "Settings",
+    icon: Settings,
+    component: lazy(() => import("../settings/SettingsView")),
+    requires: "canSeeSettings",
+  },
+];
+
+function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNode {
+  const caller = useCaller();
+  const id = database.database_id;
+  const views = VIEWS.filter(({ requires }) => requires === undefined || caller[requires]);
+  const view = views.find((each) => each.tab === tab);
+  useTitle(`${view?.label ?? "Database"} · ${database.database_name}`);
+  if (view === undefined) {
+    return <Redirect to={paths.database(id)} replace />;
+  }
+  return (
+    <DatabaseContext value={database}>
+      <div className="database-header">
+        <div className="row">
+          <h1>{database.database_name}</h1>
+          <Badge tone="accent" icon={MapPin}>
+            <span className="visually-hidden">Home region: </span>
+            {database.home_region}
+          </Badge>
+          {database.read_regions.map((region) => (
+            <Badge key={region}>
+              <span className="visually-hidden">Read region: </span>
+              {region}
+            </Badge>
+          ))}
+          {database.modifying_state && <Badge tone="warning">{database.modifying_state}</Badge>}
+        </div>
+        <NavTabs label="Database" tabs={views.map((each) => ({ ...each, href: paths.database(id, each.tab) }))} />
+      </div>
+      <ViewBoundary key={view.tab}>
+        <view.component />
+      </ViewBoundary>
+    </DatabaseContext>
+  );
+}
+
+export function DatabasePage({ id, tab }: { id: string; tab?: string }): ReactNode {
+  const query = useQuery(databaseQuery(id));
+  if (query.error instanceof ApiError && query.error.status === 404) {
+    return (
+      <EmptyState icon={DatabaseZap} title="No such database" action={<Link href="/">Go to the start page</Link>}>
+        It was deleted, or your key or token does not open it.
+      </EmptyState>
+    );
+  }
+  return (
+    <QueryView query={query} what="the database">
+      {(database) => <Tabs database={database} tab={tab} />}
+    </QueryView>
+  );
+}

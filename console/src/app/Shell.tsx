@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Compass, Database, Globe, LogOut } from "lucide-react";
+import { lazy, useRef, type ReactNode } from "react";
+import { Link, Redirect, Route, Switch } from "wouter";
+import { useCaller, type Caller } from "../api/caller";
+import { signOut } from "../api/session";
+import { paths } from "../lib/paths";
+import { Button, IconButton } from "../ui/Button";
+import { Badge, NavTabs, type Tab } from "../ui/layout";
+import { EmptyState } from "../ui/states";
+import { DatabasePage } from "./DatabasePage";
+import { Logo } from "./Logo";
+import { ThemeButton } from "./ThemeButton";
+import { ViewBoundary } from "./ViewBoundary";
+
+const DatabaseList = lazy(() => import("../databases/DatabaseList"));
+const ClusterPage = lazy(() => import("../cluster/ClusterPage"));
+
+function kindOf(caller: Caller): string {
+  if (caller.database_id !== undefined) {
+    return "Database token";
+  }
+  if (caller.operator) {
+    return "Operator";
+  }
+  return caller.team_id === undefined ? "Account" : "Team";
+}
+
+/** The top bar, and the view that the address selects. */
+export function Shell(): ReactNode {
+  const caller = useCaller();
+  const main = useRef<HTMLElement>(null);
+  const home = caller.database_id === undefined ? paths.databases : paths.database(caller.database_id, "data");
+  const tabs: Tab[] = [
+    ...(caller.canSeeSettings ? [{ href: paths.databases, label: "Databases", icon: Database }] : []),
+    ...(caller.operator ? [{ href: paths.cluster, label: "Cluster", icon: Globe }] : []),
+  ];
+  return (
+    <>
+      <header className="top-bar">
+        <span className="skip-link">
+          <Button onPress={() => main.current?.focus()}>Skip to content</Button>
+        </span>
+        <Link href={home} aria-label="Meridian">
+          <Logo />
+        </Link>
+        <NavTabs label="Main" tabs={tabs} variant="pills" />
+        <div className="top-bar-account">
+          <span className="wide-only truncate">{caller.email}</span>
+          <span className="wide-only">
+            <Badge>
+              {kindOf(caller)}
+              {caller.read_only && ", read-only"}
+            </Badge>
+          </span>
+          <ThemeButton />
+          <IconButton icon={LogOut} size="md" label="Sign out" onPress={() => signOut()} />
+        </div>
+      </header>
+      <main className="page stack" ref={main} tabIndex={-1}>
+        <Switch>
+          <Route path="/">
+            <Redirect to={home} replace />
+          </Route>
+          <Route path={paths.databases}>
+            <ViewBoundary key="databases">
+              {caller.canSeeSettings ? <DatabaseList /> : <Redirect to={home} replace />}
+            </ViewBoundary>
+          </Route>
+          <Route<{ id: string; tab?: string }> path="/databases/:id/:tab?/*?">
+            {({ id, tab }) => <DatabasePage key={id} id={id} tab={tab} />}
+          </Route>
+          {caller.operator && (
+            <Route path="/cluster/*?">
+              <ViewBoundary key="cluster">
+                <ClusterPage />
+              </ViewBoundary>
+            </Route>
+          )}
+          <Route>
+            <EmptyState icon={Compass} title="Nothing here" action={<Link href={home}>Go to the start page</Link>}>
+              This page does not exist, or it needs another key or token.
+            </EmptyState>
+          </Route>
+        </Switch>
+      </main>
+    </>
+  );
+}
