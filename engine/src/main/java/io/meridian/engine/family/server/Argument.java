@@ -51,7 +51,7 @@ record Argument(
     }
 
     static Argument value(String name, Type type, int keySpecIndex) {
-        return new Argument(name, type, name, keySpecIndex, "", Set.of(), List.of());
+        return new Argument(name, type, name, keySpecIndex, "", EnumSet.noneOf(Flag.class), List.of());
     }
 
     static Argument pureToken(String token) {
@@ -60,7 +60,7 @@ record Argument(
     }
 
     static Argument group(String name, Type type, List<Argument> arguments) {
-        return new Argument(name, type, name, NO_KEY_SPEC, "", Set.of(), arguments);
+        return new Argument(name, type, name, NO_KEY_SPEC, "", EnumSet.noneOf(Flag.class), arguments);
     }
 
     Argument withName(String other) {

@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -20,13 +19,7 @@ final class SyntaxParser {
     private static final Pattern TOKEN = Pattern.compile("[A-Z][A-Z0-9-]*|'[^']+'");
     private static final Pattern VALUE = Pattern.compile("([a-z][a-z0-9-]*)(?::([a-z]+))?(?:#(\\d))?");
     private static final String END = "";
-    private static final Set<String> SEQUENCE_ENDS = Set.of("|", ")", "]", END);
-    private static final Map<String, Argument.Type> TYPES = Map.of(
-            "string", Argument.Type.STRING,
-            "int", Argument.Type.INTEGER,
-            "double", Argument.Type.DOUBLE,
-            "time", Argument.Type.UNIX_TIME,
-            "pattern", Argument.Type.PATTERN);
+    private static final List<String> SEQUENCE_ENDS = List.of("|", ")", "]", END);
 
     private final String syntax;
     private final Deque<String> words = new ArrayDeque<>();
@@ -83,13 +76,21 @@ final class SyntaxParser {
         String name = value.group(1);
         String stated = value.group(2);
         String keySpec = value.group(3);
-        Argument.Type type = stated == null ? impliedType(name, keySpec != null) : TYPES.get(stated);
-        if (type == null) {
-            throw expected("a known type");
-        }
+        Argument.Type type = stated == null ? impliedType(name, keySpec != null) : typeNamed(stated);
         words.remove();
         int impliedIndex = type == Argument.Type.KEY ? 0 : Argument.NO_KEY_SPEC;
         return Argument.value(name, type, keySpec == null ? impliedIndex : Integer.parseInt(keySpec));
+    }
+
+    private Argument.Type typeNamed(String name) {
+        return switch (name) {
+            case "string" -> Argument.Type.STRING;
+            case "int" -> Argument.Type.INTEGER;
+            case "double" -> Argument.Type.DOUBLE;
+            case "time" -> Argument.Type.UNIX_TIME;
+            case "pattern" -> Argument.Type.PATTERN;
+            default -> throw expected("a known type");
+        };
     }
 
     private static Argument.Type impliedType(String name, boolean hasKeySpec) {
