@@ -3,7 +3,7 @@ import { useMemo } from "react";
 import { fromText, toBase64, type Bytes } from "../lib/bytes";
 import { databasePath, useDatabase } from "./database";
 import { errorOf, noResponse, send } from "./http";
-import { asArray, parseReplies, RedisError, type Reply } from "./resp";
+import { parseReplies, RedisError, type Reply } from "./resp";
 
 /** A `string` is sent as UTF-8. */
 export type Argument = Bytes | string | number | bigint;
@@ -11,7 +11,7 @@ export type Command = readonly Argument[];
 
 /** The replies to one request, and where they came from. */
 export interface Answer {
-  /** One per command of a pipeline, else one in all. Errors are among them. */
+  /** One per command. Errors are among them. */
   replies: Reply[];
   servedBy?: string;
   consistency?: string;
@@ -71,9 +71,10 @@ export class Redis {
   /** A transaction. Throws if it was refused or any command failed; Redis does not undo the others then. */
   async writeAll(commands: readonly Command[]): Promise<Reply[]> {
     const { replies } = await this.send(commands, { mode: "multi-exec", mayWrite: true });
-    return asArray(replies[0]).map(orThrow);
+    return replies.map(orThrow);
   }
 
+  /** Throws if a pipeline or transaction is refused as a whole. */
   async send(commands: readonly Command[], options: SendOptions = {}): Promise<Answer> {
     const sessionToken = sessionTokens.get(this.databaseId);
     const started = performance.now();
@@ -101,7 +102,7 @@ export class Redis {
     if (options.mayWrite && newToken) {
       sessionTokens.set(this.databaseId, newToken);
     }
-    if (options.mode === "pipeline" && !response.ok) {
+    if (options.mode && !response.ok) {
       orThrow(replies[0]);
     }
     const staleness = header("Meridian-Staleness-Ms");
