@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useQuery } from "@tanstack/react-query";
+import { CalendarDays } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { useDatabase } from "../api/database";
+import { api } from "../api/http";
+import { formatBytes, formatCount } from "../lib/format";
+import { Select, type Option } from "../ui/fields";
+import { Card, Table } from "../ui/layout";
+import { EmptyState, QueryView } from "../ui/states";
+import { formatMoney } from "./statistics";
+
+interface Line {
+  usage: { read_requests: number; write_requests: number; bandwidth_bytes: number; byte_hours: number };
+  cost?: { total: string };
+}
+
+/** The result of `GET /v2/redis/usage/{id}`. */
+interface MonthUsage extends Line {
+  prices?: { currency: string; per_100k_requests: string; per_gib_bandwidth: string; per_gib_month: string };
+  days: (Line & { day: string })[];
+}
+
+const REFRESH_MILLIS = 30_000;
+
+/** The cluster keeps three months. The current one has no value, so that the server's clock decides. */
+function months(): Option<string>[] {
+  const now = new Date();
+  return [0, 1, 2].map((back) => {
+    const start = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - back));
+    return {
+      value: back === 0 ? "" : start.toISOString().slice(0, 7),
+      label: start.toLocaleDateString("en-US", { month: "long", year: "numeric", timeZone: "UTC" }),
+    };
+  });
+}
+
+function Row({ label, line, currency }: { label: string; line: Line; currency?: string }): ReactNode {
+  return (
+    <tr>
+      <th scope="row" className="truncate">
+        {label}
+      </th>
+      <td className="number">{formatCount(line.usage.read_requests)}</td>
+      <td className="number">{formatCount(line.usage.write_requests)}</td>
+      <td className="number">{formatBytes(line.usage.bandwidth_bytes)}</td>
+      <td className="number">{formatBytes(line.usage.byte_hours)}·h</td>
+      {currency && <td className="number">{formatMoney(line.cost?.total ?? 0, currency)}</td>}
+    </tr>
+  );
+}
+
+function Days({ month }: { month: MonthUsage }): ReactNode {
+  if (month.days.length === 0) {
+    return (
+      <EmptyState icon={CalendarDays} title="No usage in this month">
+        Send a command to the database, or choose another month.
+      </EmptyState>
+    );
+  }
+  const currency = month.prices?.currency;
+  return (
+    <Table label="Usage by day">
+      <thead>
+        <tr>
+          <th>Day (UTC)</th>
+          {["Reads", "Writes", "Bandwidth", "Storage", ...(currency ? ["Cost"] : [])].map((title) => (
+            <th key={title} className="number">
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {month.days.toReversed().map((day) => (
+          <Row key={day.day} label={day.day} line={day} currency={currency} />
+        ))}
+      </tbody>
+      <tfoot className="usage-total">
+        <Row label="Total" line={month} currency={currency} />
+      </tfoot>
+    </Table>
+  );
+}
+
+export function DailyUsage(): ReactNode {
+  const id = useDatabase().database_id;
+  const [month, setMonth] = useState("");
+  const query = useQuery({
+    queryKey: ["database", id, "usage", month],
+    queryFn: ({ signal }) =>
+      api<MonthUsage>(`/redis/usage/${encodeURIComponent(id)}`, { query: { month: month || undefined }, signal }),
+    refetchInterval: month === "" && REFRESH_MILLIS,
+  });
+  const prices = query.data?.prices;
+  return (
+    <Card
+      title="Daily usage"
+      description={
+        prices &&
+        `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ${prices.per_gib_bandwidth} per GiB of ` +
+          `bandwidth, ${prices.per_gib_month} per GiB-month`
+      }
+      actions={<Select label="Month" isLabelHidden options={months()} value={month} onChange={setMonth} />}
+      isFlush
+    >
+      <QueryView query={query} what="the daily usage">
+        {(usage) => <Days month={usage} />}
+      </QueryView>
+    </Card>
+  );
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+import uPlot from "uplot";
+import "uplot/dist/uPlot.min.css";
+import type { Tone } from "../ui/layout";
+
+const PLOT_HEIGHT = 170;
+
+export interface PlotStyle {
+  tones: readonly Tone[];
+  format: (value: number) => string;
+  /** The top of the scale while all values are lower. */
+  ceiling: number;
+  /** Puts the ticks at powers of two. */
+  isBytes?: boolean;
+}
+
+const TICK_FONT = "11px system-ui, sans-serif";
+const BYTE_STEPS = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
+const HEADROOM = 1.1;
+
+const clock = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+const date = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" });
+
+/** A canvas cannot use CSS variables, so an element resolves them for the current theme. */
+function colorOf(element: HTMLElement, token: string): string {
+  element.style.color = `var(--${token})`;
+  return getComputedStyle(element).color;
+}
+
+function formatTick(seconds: number): string {
+  const time = new Date(seconds * 1000);
+  return (time.getHours() === 0 && time.getMinutes() === 0 ? date : clock).format(time);
+}
+
+/** Draws an empty time-series plot that follows the element's width and the theme. Returns it and its clean-up. */
+export function createPlot(
+  element: HTMLElement,
+  style: PlotStyle,
+  onCursor: (index: number | undefined) => void,
+): [uPlot, () => void] {
+  const color = (token: string) => () => colorOf(element, token);
+  const axis = { stroke: color("text-muted"), font: TICK_FONT, ticks: { show: false } };
+  const plot = new uPlot(
+    {
+      width: element.clientWidth,
+      height: PLOT_HEIGHT,
+      padding: [8, 16, 0, 0],
+      legend: { show: false },
+      cursor: { y: false, drag: { x: false }, points: { show: false } },
+      scales: { y: { range: (_plot, _min, max: number | null) => [0, Math.max(style.ceiling, max ?? 0) * HEADROOM] } },
+      axes: [
+        { ...axis, size: 26, space: 64, grid: { show: false }, values: (_plot, ticks) => ticks.map(formatTick) },
+        {
+          ...axis,
+          size: 62,
+          space: 36,
+          grid: { stroke: color("border"), width: 1 },
+          values: (_plot, ticks) => ticks.map(style.format),
+          ...(style.isBytes && { incrs: BYTE_STEPS }),
+        },
+      ],
+      series: [
+        {},
+        ...style.tones.map((tone) => ({
+          stroke: color(tone),
+          fill: () => colorOf(element, tone).replace(")", ", 0.08)"),
+          width: 1.5,
+          // A value between two gaps has no line, and would be invisible without a point.
+          points: { show: false, size: 4, fill: color(tone), filter: isolatedPoints },
+        })),
+      ],
+      hooks: { setCursor: [({ cursor }) => onCursor(cursor.idx ?? undefined)] },
+    },
+    [[], ...style.tones.map(() => [])],
+    element,
+  );
+
+  const redraw = (): void => plot.redraw();
+  const size = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: PLOT_HEIGHT }));
+  const theme = new MutationObserver(redraw);
+  const systemTheme = matchMedia("(prefers-color-scheme: dark)");
+  size.observe(element);
+  theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+  systemTheme.addEventListener("change", redraw);
+  const dispose = (): void => {
+    size.disconnect();
+    theme.disconnect();
+    systemTheme.removeEventListener("change", redraw);
+    plot.destroy();
+  };
+  return [plot, dispose];
+}
+
+function isolatedPoints(plot: uPlot, series: number): number[] {
+  const values = Array.from(plot.data[series] ?? [], (value) => typeof value === "number");
+  return values.flatMap((isPresent, i) => (isPresent && !values[i - 1] && !values[i + 1] ? [i] : []));
+}
