@@ -9,13 +9,13 @@ import { Stat, Stats } from "../ui/layout";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import { Charts } from "./Charts";
 import { DailyUsage } from "./DailyUsage";
-import { epochMillisOf, formatMoney, type Statistics } from "./statistics";
+import { epochMillisOf, formatMoney, lastTenMinutes, type Statistics } from "./statistics";
 import { TopCommands } from "./TopCommands";
 import "./usage.css";
 
 const PERIODS = [
+  { value: "live", label: "Live" },
   { value: "1h", label: "1 hour" },
-  { value: "12h", label: "12 hours" },
   { value: "1d", label: "1 day" },
   { value: "7d", label: "7 days" },
 ];
@@ -85,12 +85,14 @@ function Coverage({ statistics }: { statistics: Statistics }): ReactNode {
 
 export default function UsageView(): ReactNode {
   const id = useDatabase().database_id;
-  const [period, setPeriod] = useState("1h");
+  const [choice, setChoice] = useState("live");
+  const period = choice === "live" ? "1h" : choice;
   const query = useQuery({
     queryKey: ["database", id, "statistics", period],
     queryFn: ({ signal }) => api<Statistics>(`/redis/stats/${encodeURIComponent(id)}`, { query: { period }, signal }),
     refetchInterval: period === "1h" ? LIVE_REFRESH_MILLIS : HISTORY_REFRESH_MILLIS,
     placeholderData: keepPreviousData,
+    select: choice === "live" ? lastTenMinutes : undefined,
   });
   return (
     <QueryView query={query} what="the statistics">
@@ -100,7 +102,7 @@ export default function UsageView(): ReactNode {
           <Totals statistics={statistics} />
           <div className="heading">
             <Coverage statistics={statistics} />
-            <Segmented label="Period" options={PERIODS} value={period} onChange={setPeriod} />
+            <Segmented label="Period" options={PERIODS} value={choice} onChange={setChoice} />
           </div>
           <Charts statistics={statistics} />
           <div className="usage-tables">

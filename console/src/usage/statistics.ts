@@ -29,11 +29,34 @@ export interface Statistics {
   usage_error?: string;
 }
 
+const SERIES = [
+  "read",
+  "write",
+  "hits",
+  "misses",
+  "connection_count",
+  "keyspace",
+  "diskusage",
+  "latency_50",
+  "latency_99",
+] as const;
+const INTERVALS_IN_TEN_MINUTES = 60;
+
 /** A null leaves a gap in a chart. */
 export type Values = (number | null)[];
 
 export function epochMillisOf(time: string): number {
   return Date.parse(`${time.slice(0, 10)}T${time.slice(11, 19)}Z`);
+}
+
+/** Shortens the series of an hour. */
+export function lastTenMinutes(hour: Statistics): Statistics {
+  const cut = (points: DataPoint[]): DataPoint[] => points.slice(-INTERVALS_IN_TEN_MINUTES);
+  return {
+    ...hour,
+    ...Object.fromEntries(SERIES.map((name) => [name, cut(hour[name])])),
+    command_counts: hour.command_counts.map((command) => ({ ...command, data_points: cut(command.data_points) })),
+  };
 }
 
 export function valuesOf(points: readonly DataPoint[]): Values {
@@ -60,6 +83,7 @@ export function commandTotals({ command_counts }: Statistics): { name: string; c
       name: command.metric_identifier.toUpperCase(),
       calls: command.data_points.reduce((sum, { y }) => sum + y, 0),
     }))
+    .filter(({ calls }) => calls > 0)
     .sort((a, b) => b.calls - a.calls);
 }
 
