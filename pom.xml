@@ -23,6 +23,7 @@
     <module>raft-store</module>
     <module>geo-router</module>
     <module>http</module>
+    <module>console</module>
     <module>resp-frontend</module>
     <module>rest-frontend</module>
     <module>control</module>

@@ -7,6 +7,7 @@ export default defineConfig({
   cacheDir: "target/vite",
   build: {
     outDir: "target/site",
+    license: { fileName: "licenses.txt" },
     // The CSP forbids data: URLs.
     assetsInlineLimit: 0,
     // The first versions with light-dark().

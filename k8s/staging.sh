@@ -50,7 +50,7 @@ stage_application() {
     local to=$PROGRAM/application/opt/meridian unpacked=$PROGRAM/unpacked jar
     mkdir -p "$to/bin" "$to/lib"
     cp "$ROOT"/bin/{meridian,jvm.args} "$to/bin/"
-    cp -R "$DISTRIBUTION/native" "$to/"
+    cp -R "$DISTRIBUTION"/{licenses,native} "$to/"
     for jar in "$LIB"/*.jar; do
         case ${jar##*/} in
             rocksdbjni-*.jar)

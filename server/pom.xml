@@ -57,6 +57,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-console</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
@@ -192,7 +197,8 @@
       </resource>
     </resources>
     <!-- Builds the distribution in target/meridian: lib has all jars, native has this platform's libraries
-         extracted from them, bin has the launcher, and the file "built" has the start time of the build. -->
+         extracted from them, bin has the launcher, licenses has the notices of the console's libraries, and the file
+         "built" has the start time of the build. The file "no-console" says why the console was left out, if it was. -->
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -284,6 +290,13 @@
                   <patternset includes="META-INF/native/*.so"/>
                   <mapper type="flatten"/>
                 </unzip>
+                <mkdir dir="${project.build.directory}/meridian/licenses"/>
+                <unzip dest="${project.build.directory}/meridian/licenses">
+                  <fileset dir="${project.build.directory}/meridian/lib" includes="meridian-console-*.jar"/>
+                  <patternset includes="io/meridian/console/site/licenses.txt"/>
+                  <mapper to="console.txt" type="merge"/>
+                </unzip>
+                <copy failonerror="false" file="${project.basedir}/../console/target/omitted" quiet="true" tofile="${project.build.directory}/meridian/no-console"/>
                 <copy file="${project.basedir}/../bin/meridian" todir="${project.build.directory}/meridian/bin"/>
                 <copy file="${project.basedir}/../bin/jvm.args" todir="${project.build.directory}/meridian/bin"/>
                 <copy file="${project.basedir}/../bin/upstash-fetch.mjs" todir="${project.build.directory}/meridian/bin"/>

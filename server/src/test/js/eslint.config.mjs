@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lint for all JavaScript in the repository. "npm run lint" runs it from the repository's root.
+// The lint for all JavaScript outside the console. "npm run lint" runs it from the repository's root.
 import js from "@eslint/js";
 import globals from "globals";
 
@@ -7,6 +7,8 @@ export default [
   {
     ignores: [
       "**/target/",
+      // It has its own configuration.
+      "console/",
       // These predate the lint.
       "examples/{analytics,edge-limit,feature-flags,guest-book,leaderboard,sessions}/",
       "k8s/src/test/js/validate.mjs",

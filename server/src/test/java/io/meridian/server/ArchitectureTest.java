@@ -63,6 +63,8 @@ final class ArchitectureTest {
 
             http
 
+            console
+
             resp
 
             rest.message rest.signature rest.parse rest.transport rest.events rest
@@ -96,6 +98,7 @@ final class ArchitectureTest {
             Map.entry("store", 100),
             Map.entry("router", 60),
             Map.entry("http", 12),
+            Map.entry("console", 1),
             Map.entry("resp", 8),
             Map.entry("rest", 12),
             Map.entry("control", 60),
@@ -131,6 +134,7 @@ final class ArchitectureTest {
         allows("router", "engine", "metadata", "proto", "rpc");
         allows("resp", "engine", "metadata", "router");
         allows("http");
+        allows("console", "http");
         allows("rest", "engine", "http", "metadata", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
         allows("management", "control", "engine", "http", "metadata", "proto", "router");
@@ -428,6 +432,7 @@ final class ArchitectureTest {
         onlyIn("org.rocksdb..", "io.meridian.store..");
         onlyIn(
                 "io.netty.handler.codec.http..",
+                "io.meridian.console..",
                 "io.meridian.http..",
                 "io.meridian.rest..",
                 "io.meridian.management..",

@@ -3,6 +3,7 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.console.ConsoleSite;
 import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.testing.Await;
@@ -124,9 +125,12 @@ final class DemoIT {
         String environment = "";
 
         try (ServerProcess demo = start(options)) {
-            String link = demo.awaitLine(line -> line.contains("/console/#token="));
-            assertThat(link.strip())
-                    .isEqualTo("http://127.0.0.1:" + (resp + 2) + "/console/#token=demo-operator-token");
+            String console = "http://127.0.0.1:" + (resp + 2) + "/console/";
+            boolean hasConsole = ConsoleSite.bundled().isBuilt();
+            String last = hasConsole ? console + "#token=demo-operator-token" : "and start Meridian again.";
+            demo.awaitLine(line -> line.endsWith(last));
+            assertThat(paste("curl -sL --compressed http://127.0.0.1:" + (resp + 2)))
+                    .contains(hasConsole ? "<script type=\"module\"" : "run build/console");
             // The demo outlives its input.
             demo.closeInput();
             String page = demo.log();

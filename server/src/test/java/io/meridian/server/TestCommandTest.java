@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/meridian test}, which {@code build/dev} implements, in a built tree with stubs for the tools it runs. */
@@ -36,6 +37,7 @@ final class TestCommandTest {
             executable(tree.resolve(script), Files.readString(Path.of("..", script)));
         }
         executable(tree.resolve("build/fetch"), "#!/bin/sh\n");
+        executable(tree.resolve("build/console"), "#!/bin/sh\necho \"console $*\"\n");
         Files.createFile(tree.resolve("pom.xml"));
         Path distribution = Files.createDirectories(tree.resolve("server/target/meridian"));
         Files.setLastModifiedTime(
@@ -87,7 +89,19 @@ final class TestCommandTest {
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.output())
-                .endsWith("shellcheck bin/meridian build/dev\nmeridian: ShellCheck found problems\n");
+                .endsWith("shellcheck bin/meridian build/dev build/console\nmeridian: ShellCheck found problems\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fast, lint", "fast, unit", "full, unit", "full, e2e short"})
+    void failureInTheConsoleFailsTheTests(String suite, String step) throws IOException {
+        executable(
+                tree.resolve("build/console"), "#!/bin/sh\n[ \"$*\" != '" + step + "' ] || { echo broken; exit 1; }\n");
+
+        Result result = new Program(tree.resolve("bin/meridian")).run(environment, "", "test", suite);
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.output()).contains("broken\n");
     }
 
     @Test

@@ -53,7 +53,7 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
     static final Setting<HostPort> LISTEN = Setting.optional(
             "listen.console",
             SettingType.LISTEN_ADDRESS,
-            "The address for the [management API](management-api.md). It serves no metrics and no cluster "
+            "The address for the web console and the [management API](management-api.md). It serves no metrics and no cluster "
                     + "operations, so it may be public. Port 0: any free port. If unset, the node does not serve it.");
 
     static final Setting<AccessToken> KEY = Setting.optional(

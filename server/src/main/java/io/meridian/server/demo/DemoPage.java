@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.console.ConsoleSite;
 import io.meridian.server.cli.DemoAccount;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -150,14 +151,18 @@ public final class DemoPage {
         out.println("Ctrl-C stops it.");
     }
 
-    /** Prints each node's console port, and then the link that signs in. */
+    /** Prints each node's console port, and then the link that signs in, or how to get the console. */
     public void console() {
         out.println();
-        out.println("Every node serves the console. While one is down, use the port of another:");
+        out.println("Every node serves the console and the management API. While one is down, use another's port:");
         for (String region : cluster.settings().regions()) {
             out.println(cluster.in(region).stream()
                     .map(member -> "  " + member.name() + " " + member.consoleUrl())
                     .collect(Collectors.joining()));
+        }
+        if (!ConsoleSite.bundled().isBuilt()) {
+            out.printf("%n%s%n%n", ConsoleSite.HOW_TO_BUILD);
+            return;
         }
         out.printf(
                 "%nOpen the console:%n%n    %s/console/#token=%s%n%n",

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.console.ConsoleSite;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.controller.ChangeMonitor;
 import io.meridian.control.doctor.ClusterMonitor;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
+import io.meridian.http.Routes;
 import io.meridian.management.ManagementApi;
 import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.ApiErrors;
@@ -104,8 +106,8 @@ final class ConsoleListener implements AutoCloseable {
         endpoints.addAll(new BillingEndpoints(
                         api.lookup(), usage.reader(), usage.statistics(), usage.statements(), usage.prices())
                 .all());
-        this.listener =
-                HttpListener.start(address.host(), address.port(), api.routes(endpoints, Version.text()), options());
+        Routes routes = ConsoleSite.bundled().routes().and(api.routes(endpoints, Version.text()));
+        this.listener = HttpListener.start(address.host(), address.port(), routes, options());
     }
 
     private HttpListener.Options options() {
