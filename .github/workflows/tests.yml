@@ -35,7 +35,8 @@ jobs:
           cache: maven
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          # The oldest version that builds the console.
+          node-version: ^20.19.0
       # build/fetch gets Helm, rclone and the newer Redis through micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -70,6 +71,10 @@ jobs:
           path: |
             target/lint.log
             */target/*-reports
+            console/target/npm.log
+            console/target/playwright
+            console/target/demo/output.log
+            console/target/demo/data/demo.log
             chaos-tests/target/chaos/*/*.log
             chaos-tests/target/chaos/*/report.txt
             chaos-tests/target/chaos/*/history.jsonl
