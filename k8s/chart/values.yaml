@@ -89,8 +89,9 @@ persistence:
   accessModes: [ReadWriteOnce]
   annotations: {}
 
-# Serves the management API on port 8000, with the Service <fullname>-console. Set "management" under "config": accounts,
-# a token key, and the addresses at which clients reach the other two Services. See docs/management-api.md.
+# Serves the web console and the management API on port 8000, with the Service <fullname>-console. Set "management" under
+# "config": accounts, a token key, and the addresses at which clients reach the other two Services. See
+# docs/management-api.md.
 console:
   enabled: false
 

@@ -4,7 +4,8 @@
 cluster: compose
 data: /data
 peer-secret: "demo-secret"
-listen: {admin: "0.0.0.0:9400"}
+listen: {admin: "0.0.0.0:9400", console: "0.0.0.0:8000"}
+operators: {demo: {token: "demo-operator-token", role: admin}}
 regions:
   us-east: {nodes: {us-east-1: "us-east-1:7400", us-east-2: "us-east-2:7400", us-east-3: "us-east-3:7400"}}
   eu-west: {nodes: {eu-west-1: "eu-west-1:7400", eu-west-2: "eu-west-2:7400", eu-west-3: "eu-west-3:7400"}}

@@ -32,7 +32,7 @@ class ComposeIT {
             assertThat(service.path("volumes").findValuesAsText("source"))
                     .containsExactly(name, CONFIG.toAbsolutePath().toString());
             assertThat(service.path("ports").findValuesAsText("host_ip"))
-                    .hasSize(service.path("environment").has("MERIDIAN_LISTEN_CONSOLE") ? 4 : 3)
+                    .hasSize(4)
                     .containsOnly("127.0.0.1");
         });
         assertThat(services.findValuesAsText("published")).doesNotHaveDuplicates();

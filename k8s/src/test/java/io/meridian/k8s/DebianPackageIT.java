@@ -81,6 +81,7 @@ class DebianPackageIT {
                 "JAVA_HOME", "",
                 "JAVA25_HOME", "",
                 "MERIDIAN_DATA", folder.resolve("data").toString(),
+                "MERIDIAN_LISTEN_CONSOLE", "127.0.0.1:0",
                 "MERIDIAN_LISTEN_PEER", "127.0.0.1:0");
 
         try (RunningNode node = RunningNode.start(command, environment, "", folder.resolve("node.log"))) {
