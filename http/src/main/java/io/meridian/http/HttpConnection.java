@@ -25,10 +25,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -53,6 +56,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable Future<?> deadline;
     /** The request whose body is arriving. */
     private @Nullable Call call;
+
+    /** The parts of a mounted route's request while its handler runs; otherwise null. */
+    private @Nullable List<HttpObject> undecided;
 
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private boolean isHeadRequest;
@@ -86,6 +92,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (isDiscarding || !context.channel().isActive()) {
             return;
         }
+        if (undecided != null) {
+            undecided.add(ReferenceCountUtil.retain(part));
+            return;
+        }
         try {
             if (part.decoderResult().isFailure()) {
                 throw new HttpException(HttpResponseStatus.BAD_REQUEST, "bad request");
@@ -116,11 +126,56 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         head.headers(),
                         match.rawParameters(),
                         options.peers().apply(context.channel(), head.headers())));
+        if (accepted.route().isMounted()) {
+            decideTakeover(context, accepted, head);
+            return;
+        }
         checkBodySize(accepted, HttpUtil.getContentLength(head, 0L));
         call = accepted;
         if (HttpUtil.is100ContinueExpected(head)) {
             var _ = context.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+    }
+
+    /** Runs a mounted route's handler, and reads nothing meanwhile. */
+    private void decideTakeover(ChannelHandlerContext context, Call accepted, HttpRequest head) {
+        List<HttpObject> received = new ArrayList<>(List.of(head));
+        undecided = received;
+        cancelTimeout();
+        context.channel().config().setAutoRead(false);
+        var _ = accepted.run(new byte[0], options.errors())
+                .thenAcceptAsync(response -> lendOrReject(context, response, received), context.executor());
+    }
+
+    private void lendOrReject(ChannelHandlerContext context, Response response, List<HttpObject> received) {
+        undecided = null;
+        Response refusal = response;
+        if (response.takeover().isPresent() && context.channel().isActive()) {
+            try {
+                response.takeover()
+                        .get()
+                        .start(new Takeover.Loan(
+                                context.pipeline().context(FlowControlHandler.class),
+                                received,
+                                response.headers(),
+                                () -> awaitRequest(context)));
+                return;
+            } catch (HttpException refused) {
+                refusal = options.errors().render(refused);
+            }
+        }
+        received.forEach(ReferenceCountUtil::release);
+        if (context.channel().isActive()) {
+            reject(context, refusal);
+        }
+    }
+
+    private void awaitRequest(ChannelHandlerContext context) {
+        if (context.channel().isActive()) {
+            isHeadRequest = false;
+            startTimeout(context);
+            context.channel().config().setAutoRead(true);
         }
     }
 
@@ -188,10 +243,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         var _ = write(context, encode(response)).addListener(sent -> {
             if (!sent.isSuccess() || !keepAlive) {
                 var _ = context.close();
-            } else if (context.channel().isActive()) {
-                isHeadRequest = false;
-                startTimeout(context);
-                context.channel().config().setAutoRead(true);
+            } else {
+                awaitRequest(context);
             }
         });
     }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * Serves routes over HTTP/1.1 on a port of their own.
  *
  * <p>It has its own thread, so it keeps responding while the frontends are busy. A connection handles one request at a
- * time, so request bodies take at most the connection limit times the largest body limit. Responses carry {@code
+ * time, so request bodies take at most the connection limit times the largest body limit; a {@link Takeover} bounds its own. Responses carry {@code
  * Cache-Control: no-store} unless the handler sets that header.
  */
 public final class HttpListener implements AutoCloseable {
@@ -98,10 +98,11 @@ public final class HttpListener implements AutoCloseable {
                         connections.add(channel);
                         options.tls().accept(channel);
                         channel.pipeline()
-                                .addLast(new HttpRequestDecoder(), new HttpResponseEncoder())
+                                .addLast(new HttpRequestDecoder())
                                 // Holds back pipelined requests that were already read while one is being handled.
                                 .addLast(new FlowControlHandler())
-                                .addLast(new HttpConnection(routes, options));
+                                // A takeover adds its handlers here, where they bypass the encoder.
+                                .addLast(new HttpResponseEncoder(), new HttpConnection(routes, options));
                     }
                 })
                 .bind(new InetSocketAddress(host, port))
@@ -126,11 +127,16 @@ public final class HttpListener implements AutoCloseable {
         return connections.size();
     }
 
-    /** Stops immediately; responses in flight may be lost. */
-    @Override
-    public void close() {
+    /** Closes the port and all connections immediately, but keeps the thread; responses in flight may be lost. */
+    public void stopServing() {
         listener.close().awaitUninterruptibly();
         connections.close().awaitUninterruptibly();
+    }
+
+    /** Stops serving, and ends the thread. */
+    @Override
+    public void close() {
+        stopServing();
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

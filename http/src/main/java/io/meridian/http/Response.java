@@ -28,24 +28,27 @@ public final class Response {
     private final Map<String, String> headers;
     private final byte[] body;
     private final @Nullable BodyStream stream;
+    private final @Nullable Takeover takeover;
 
     private Response(
             HttpResponseStatus status,
             String contentType,
             Map<String, String> headers,
             byte[] body,
-            @Nullable BodyStream stream) {
+            @Nullable BodyStream stream,
+            @Nullable Takeover takeover) {
         checkValue("content-type", contentType);
         this.status = status;
         this.contentType = contentType;
         this.headers = headers;
         this.body = body;
         this.stream = stream;
+        this.takeover = takeover;
     }
 
     /** Creates a response. The body is not copied, and must not change afterwards. */
     public static Response of(HttpResponseStatus status, String contentType, byte[] body) {
-        return new Response(status, contentType, Map.of(), body, null);
+        return new Response(status, contentType, Map.of(), body, null, null);
     }
 
     public static Response of(HttpResponseStatus status, String contentType, String body) {
@@ -66,7 +69,12 @@ public final class Response {
 
     /** A response of unknown length, with status 200. It is the last response on an HTTP/1.1 connection. */
     public static Response stream(String contentType, BodyStream body) {
-        return new Response(HttpResponseStatus.OK, contentType, Map.of(), NO_BODY, body);
+        return new Response(HttpResponseStatus.OK, contentType, Map.of(), NO_BODY, body, null);
+    }
+
+    /** Accepts a request of a {@linkplain Route#mounted mounted route}, and leaves its response to the takeover. */
+    public static Response takenOver(Takeover takeover) {
+        return new Response(HttpResponseStatus.OK, "", Map.of(), NO_BODY, null, takeover);
     }
 
     public Response withHeader(String name, String value) {
@@ -82,7 +90,7 @@ public final class Response {
         more.forEach(Response::checkHeader);
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.putAll(more);
-        return new Response(status, contentType, Collections.unmodifiableMap(all), body, stream);
+        return new Response(status, contentType, Collections.unmodifiableMap(all), body, stream, takeover);
     }
 
     static void checkHeader(String name, String value) {
@@ -127,5 +135,9 @@ public final class Response {
 
     public Optional<BodyStream> stream() {
         return Optional.ofNullable(stream);
+    }
+
+    public Optional<Takeover> takeover() {
+        return Optional.ofNullable(takeover);
     }
 }

@@ -23,14 +23,15 @@ public final class Route {
     private final PathPattern pattern;
     private final int bodyBytesMax;
     private final Authenticator authenticator;
-    private final boolean isAuthenticated;
+    private final Kind kind;
 
-    private Route(
-            Set<HttpMethod> methods,
-            String pattern,
-            int bodyBytesMax,
-            Authenticator authenticator,
-            boolean isAuthenticated) {
+    private enum Kind {
+        ANONYMOUS,
+        AUTHENTICATED,
+        MOUNTED
+    }
+
+    private Route(Set<HttpMethod> methods, String pattern, int bodyBytesMax, Authenticator authenticator, Kind kind) {
         if (bodyBytesMax < 0) {
             throw new IllegalArgumentException("negative body limit for " + pattern);
         }
@@ -38,7 +39,7 @@ public final class Route {
         this.pattern = new PathPattern(pattern);
         this.bodyBytesMax = bodyBytesMax;
         this.authenticator = authenticator;
-        this.isAuthenticated = isAuthenticated;
+        this.kind = kind;
     }
 
     /** A route that anyone may call, and that takes no request body. */
@@ -48,13 +49,21 @@ public final class Route {
 
     /** A route that buffers a body for anyone, so keep the limit small. A longer body gets status 413. */
     public static Route anonymous(Set<HttpMethod> methods, String pattern, int bodyBytesMax, Handler handler) {
-        return new Route(methods, pattern, bodyBytesMax, _ -> handler, false);
+        return new Route(methods, pattern, bodyBytesMax, _ -> handler, Kind.ANONYMOUS);
     }
 
     /** A route that reads a body only after the authenticator has accepted the head. A longer body gets status 413. */
     public static Route authenticated(
             Set<HttpMethod> methods, String pattern, int bodyBytesMax, Authenticator authenticator) {
-        return new Route(methods, pattern, bodyBytesMax, authenticator, true);
+        return new Route(methods, pattern, bodyBytesMax, authenticator, Kind.AUTHENTICATED);
+    }
+
+    /**
+     * A route of an {@link HttpListener} whose handler runs before any body is read. The handler returns {@link
+     * Response#takenOver}, or else an error, after which the connection closes.
+     */
+    public static Route mounted(Set<HttpMethod> methods, String pattern, Authenticator authenticator) {
+        return new Route(methods, pattern, 0, authenticator, Kind.MOUNTED);
     }
 
     public int bodyBytesMax() {
@@ -62,7 +71,11 @@ public final class Route {
     }
 
     public boolean isAuthenticated() {
-        return isAuthenticated;
+        return kind != Kind.ANONYMOUS;
+    }
+
+    boolean isMounted() {
+        return kind == Kind.MOUNTED;
     }
 
     Authenticator authenticator() {
