@@ -63,7 +63,8 @@ record ParsedCommands(
 
     static ParsedCommands of(RestRequest request, RestFormat format, RestConnection connection, RouterSession session)
             throws RestException {
-        RequestParser reader = connection.server().parser();
+        RequestParser plain = connection.server().parser();
+        RequestParser reader = format.base64Request() ? plain.forBase64() : plain;
         String path = request.path();
         byte[] body = request.body().array();
         if (!path.isEmpty() && path.charAt(0) != '/') {
@@ -75,7 +76,7 @@ record ParsedCommands(
         if (path.equals(RestPaths.TRANSACTION)) {
             return new ParsedCommands(Form.TRANSACTION, format.ofTransaction(), reader.commands(body));
         }
-        Optional<EventFeed> feed = EventFeed.of(request, connection, session);
+        Optional<EventFeed> feed = EventFeed.of(request, format.base64Request(), connection, session);
         if (feed.isPresent()) {
             List<Args> first = List.of(feed.get().command());
             return new ParsedCommands(Form.EVENTS, Form.EVENTS, format, first, Optional.empty(), feed);

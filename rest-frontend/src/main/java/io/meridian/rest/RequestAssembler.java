@@ -177,7 +177,7 @@ final class RequestAssembler {
             return;
         }
         String path = RequestTarget.path(request.uri());
-        Routes.Match match = server.routes().find(request.method(), path);
+        Routes.Match match = connection.admission() == null ? server.routes().find(request.method(), path) : null;
         boolean isCommand = match == null && RestPaths.COMMAND_METHODS.contains(request.method());
         bodyDigest = null;
         RestRequest kept = null;
@@ -244,6 +244,10 @@ final class RequestAssembler {
      * Throws CommandException if this node cannot decide yet.
      */
     private RestRequest authenticate(HttpRequest request, ClientOrigin origin) throws RestException {
+        Admission admission = connection.admission();
+        if (admission != null) {
+            return RestRequest.of(request, Optional.of(admission.access()), origin, null);
+        }
         Optional<Access> access = tokens.access(request);
         if (access.isPresent()) {
             RequestSettings.checkOrigin(access.get(), origin, connection);

@@ -31,6 +31,10 @@ final class RequestSettings {
 
     /** Revalidates the request's token. It was valid when the head arrived, but that may be long ago. */
     static Access access(RestRequest request, RestConnection connection) throws RestException {
+        Admission admission = connection.admission();
+        if (admission != null && !admission.isValid().getAsBoolean()) {
+            throw unauthorized(request.origin(), connection);
+        }
         Access before = request.access().orElseThrow();
         if (before.isCurrent()) {
             return before;

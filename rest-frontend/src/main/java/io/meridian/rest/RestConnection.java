@@ -46,7 +46,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 connection or one HTTP/2 stream. Processes its requests one at a time, in order.
+ * One HTTP/1.1 connection, HTTP/2 stream or {@link MountedRequest}. Processes its requests one at a time, in order.
  *
  * <p>Confined to the event loop, except for {@link #kill}.
  */
@@ -63,6 +63,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private final JsonReplies json;
     private final ResponseWire wire;
     private final BodyBudget budget;
+    private final @Nullable Admission admission;
     private final RequestAssembler assembler;
     private final Runnable startLater = this::startNext;
     private final Runnable deferredFlush = this::flush;
@@ -90,6 +91,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     /**
      * @param json shared by the connections of one event loop
      * @param budget shared by the streams of one connection
+     * @param admission null if the requests carry their own credentials
      */
     RestConnection(
             RestServer server,
@@ -97,13 +99,15 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
             Timeouts timeouts,
             JsonReplies json,
             ResponseWire wire,
-            BodyBudget budget) {
+            BodyBudget budget,
+            @Nullable Admission admission) {
         this.server = server;
         this.loopContext = loopContext;
         this.timeouts = timeouts;
         this.json = json;
         this.wire = wire;
         this.budget = budget;
+        this.admission = admission;
         this.assembler = new RequestAssembler(this, timeouts, wire, budget);
         timeouts.whileBusy(now -> orFail(() -> abortIfBlockingOthers(now)));
     }
@@ -444,6 +448,11 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return json;
     }
 
+    @Nullable
+    Admission admission() {
+        return admission;
+    }
+
     ResponseWire wire() {
         return wire;
     }
@@ -455,6 +464,9 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
 
     /** Throws IllegalArgumentException if a trusted proxy has sent an invalid address. */
     ClientOrigin originOf(HttpHeaders headers) {
+        if (admission != null) {
+            return admission.origin();
+        }
         ClientOrigins origins = server.origins();
         return origins.dependsOnHeaders(connectionOrigin)
                 ? origins.ofRequest(

@@ -176,8 +176,8 @@ public final class RestServer implements AutoCloseable {
     }
 
     private void initConnection(Channel channel) {
-        Timeouts timeouts = new Timeouts(limits.headerMillisMax(), limits.idleMillisMax(), nanoTime);
-        JsonReplies json = writers.computeIfAbsent(channel.eventLoop(), _ -> new JsonReplies());
+        Timeouts timeouts = newTimeouts();
+        JsonReplies json = jsonOf(channel.eventLoop());
         LoopContext loopContext = router.loopContext(channel.eventLoop());
         channel.pipeline()
                 .addLast(timeouts)
@@ -187,7 +187,7 @@ public final class RestServer implements AutoCloseable {
                             pipeline.addLast(budget)
                                     .addLast(new StrictRequestDecoder(limits.headerBytesMax()))
                                     .addLast(new RestConnection(
-                                            this, loopContext, timeouts, json, Http1Wire.INSTANCE, budget));
+                                            this, loopContext, timeouts, json, Http1Wire.INSTANCE, budget, null));
                         },
                         pipeline -> installHttp2(pipeline, loopContext, timeouts, json)));
     }
@@ -198,7 +198,15 @@ public final class RestServer implements AutoCloseable {
                 limits,
                 router.requestBudget(),
                 timeouts,
-                (own, wire, budget) -> new RestConnection(this, loopContext, own, json, wire, budget));
+                (own, wire, budget) -> new RestConnection(this, loopContext, own, json, wire, budget, null));
+    }
+
+    Timeouts newTimeouts() {
+        return new Timeouts(limits.headerMillisMax(), limits.idleMillisMax(), nanoTime);
+    }
+
+    JsonReplies jsonOf(EventLoop loop) {
+        return writers.computeIfAbsent(loop, _ -> new JsonReplies());
     }
 
     RestLimits limits() {

@@ -74,7 +74,8 @@ class UnauthenticatedClientTest {
                                 deadlines,
                                 new JsonReplies(),
                                 Http1Wire.INSTANCE,
-                                new BodyBudget(opened, rest.node().router().requestBudget(), () -> false)));
+                                new BodyBudget(opened, rest.node().router().requestBudget(), () -> false),
+                                null));
             }
         });
         int most = 0;

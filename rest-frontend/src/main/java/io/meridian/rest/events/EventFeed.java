@@ -34,25 +34,30 @@ public interface EventFeed {
     /** Continues the feed, after the client has received all events or the session has lifted its backpressure. */
     default void resume(EventStream to) {}
 
+    /** Whether push messages are sent as JSON arrays of base64 strings, which preserves every byte. */
+    default boolean isBase64() {
+        return false;
+    }
+
     /** Encodes the final event of a stream that the server ends. */
     byte[] error(String reason);
 
     /** The feed that a request subscribes to. Empty for an ordinary request. */
-    static Optional<EventFeed> of(RestRequest request, FeedContext connection, RouterSession session)
+    static Optional<EventFeed> of(RestRequest request, boolean isBase64, FeedContext connection, RouterSession session)
             throws RestException {
         String path = request.path();
         if (request.method().equals(HttpMethod.PUT)) {
             return Optional.empty();
         }
         if (path.equals("/monitor")) {
-            return Optional.of(new PushMessageFeed(Args.of("MONITOR")));
+            return Optional.of(new PushMessageFeed(Args.of("MONITOR"), isBase64));
         }
         int slash = path.indexOf('/', 1);
         String kind = slash < 0 ? "" : path.substring(1, slash);
         return switch (kind) {
             case "subscribe", "psubscribe", "ssubscribe" ->
                 Optional.of(new PushMessageFeed(
-                        Args.of(List.of(Bytes.of(kind.toUpperCase(Locale.ROOT)), name(path, slash + 1)))));
+                        Args.of(List.of(Bytes.of(kind.toUpperCase(Locale.ROOT)), name(path, slash + 1))), isBase64));
             case "stream" -> Optional.of(StreamEntryFeed.of(name(path, slash + 1), request, connection, session));
             default -> Optional.empty();
         };

@@ -88,7 +88,7 @@ public final class EventStream {
 
     /** Sends a push message from the session. */
     public void push(Reply message) {
-        send(all.event(message));
+        send(feed.isBase64() ? all.base64Event(message) : all.event(message));
     }
 
     /** Sends an event, unless the stream is ending. The caller must not modify the array afterwards. */

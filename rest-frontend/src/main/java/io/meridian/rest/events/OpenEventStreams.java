@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,34 @@ public final class OpenEventStreams {
     private long queuedBytes;
     private long seconds;
     private boolean isTicking;
-    private @Nullable Reply message;
-    private byte[] event = {};
+    private final LastEvent lastText = new LastEvent(PushMessageFeed::event);
+    private final LastEvent lastBase64 = new LastEvent(PushMessageFeed::base64Event);
+
+    /** The last message that was encoded in one format. */
+    private static final class LastEvent {
+        private final Function<Reply, byte[]> encoder;
+        private @Nullable Reply message;
+        private byte[] event = {};
+
+        LastEvent(Function<Reply, byte[]> encoder) {
+            this.encoder = encoder;
+        }
+
+        // Identity is intended: all subscribers receive the same object.
+        @SuppressWarnings("ReferenceEquality")
+        byte[] of(Reply next) {
+            if (next != message) {
+                event = encoder.apply(next);
+                message = next;
+            }
+            return event;
+        }
+
+        void forget() {
+            message = null;
+            event = new byte[0];
+        }
+    }
 
     public OpenEventStreams(LoopContext loopContext, ScheduledExecutorService loop) {
         this.loopContext = loopContext;
@@ -122,8 +149,8 @@ public final class OpenEventStreams {
 
     private void tick() {
         seconds++;
-        message = null;
-        event = new byte[0];
+        lastText.forget();
+        lastBase64.forget();
         sendKeepAlives();
         isTicking = !open.isEmpty();
         if (isTicking) {
@@ -143,14 +170,13 @@ public final class OpenEventStreams {
     }
 
     /** Encodes a message as an event. Consecutive calls with the same message share one array. */
-    // Identity is intended: all subscribers receive the same object.
-    @SuppressWarnings("ReferenceEquality")
     byte[] event(Reply of) {
-        if (of != message) {
-            event = PushMessageFeed.event(of);
-            message = of;
-        }
-        return event;
+        return lastText.of(of);
+    }
+
+    /** Like {@link #event}, as a JSON array of base64 strings. */
+    byte[] base64Event(Reply of) {
+        return lastBase64.of(of);
     }
 
     /**

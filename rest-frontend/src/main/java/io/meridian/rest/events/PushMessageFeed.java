@@ -6,22 +6,24 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Sends pub/sub messages or MONITOR output as events, in Upstash's format.
  *
  * <p>The elements of a RESP push are joined with commas: {@code data: message,chat,hello}. MONITOR lines are sent
- * unchanged.
+ * unchanged. In the base64 format, which is Meridian's own, an event is a JSON array with a string for each element.
  */
-record PushMessageFeed(Args command) implements EventFeed {
+record PushMessageFeed(Args command, boolean isBase64) implements EventFeed {
     private static final byte[] DATA = "data: ".getBytes(StandardCharsets.US_ASCII);
     /** The reply to MONITOR, quoted as Upstash quotes it. */
     private static final Reply MONITOR_REPLY = new Reply.Status("\"OK\"");
 
     @Override
     public void start(Reply reply, EventStream to) {
-        to.push(reply.equals(Reply.OK) ? MONITOR_REPLY : reply);
+        to.push(reply.equals(Reply.OK) && !isBase64 ? MONITOR_REPLY : reply);
     }
 
     /**
@@ -31,11 +33,27 @@ record PushMessageFeed(Args command) implements EventFeed {
     @Override
     public byte[] error(String reason) {
         Reply name = command.count() > 1 ? new Reply.Bulk(command.bytesAt(1)) : Reply.Bulk.of("monitor");
-        return event(ERROR, List.of(Reply.Bulk.of("error"), name, Reply.Bulk.of(reason)));
+        List<Reply> items = List.of(Reply.Bulk.of("error"), name, Reply.Bulk.of(reason));
+        return isBase64 ? base64Event(ERROR, items) : event(ERROR, items);
     }
 
     static byte[] event(Reply message) {
-        return event("", message instanceof Reply.Push push ? push.items() : List.of(message));
+        return event("", itemsOf(message));
+    }
+
+    static byte[] base64Event(Reply message) {
+        return base64Event("", itemsOf(message));
+    }
+
+    private static List<Reply> itemsOf(Reply message) {
+        return message instanceof Reply.Push push ? push.items() : List.of(message);
+    }
+
+    private static byte[] base64Event(String type, List<Reply> items) {
+        return items.stream()
+                .map(item -> Base64.getEncoder().encodeToString(text(item).toArray()))
+                .collect(Collectors.joining("\",\"", type + "data: [\"", "\"]\n\n"))
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     /**

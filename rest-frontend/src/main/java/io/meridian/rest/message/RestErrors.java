@@ -12,6 +12,8 @@ public final class RestErrors {
             + " https://docs.upstash.com/redis/troubleshooting/http_unauthorized for details.");
     public static final String NEEDS_SIGNATURE = "NOAUTH this database accepts only signed REST requests";
     public static final String NULL_ARGUMENT = "ERR null args are not supported";
+    public static final String NOT_BASE64 =
+            "ERR with Meridian-Request-Encoding: base64, every argument must be a base64 string";
     public static final String EMPTY_COMMAND = "ERR empty command";
     public static final String EMPTY_PIPELINE_COMMAND = "ERR empty pipeline command";
     public static final String EMPTY_PIPELINE = "ERR empty pipeline request";

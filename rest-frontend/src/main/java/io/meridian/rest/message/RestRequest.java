@@ -98,6 +98,7 @@ public record RestRequest(
         keep(kept, headers, HttpHeaderNames.ORIGIN, UNAUTHENTICATED_TEXT_MAX);
         keep(kept, headers, RestFormat.ENCODING, UNAUTHENTICATED_NAME_MAX);
         keep(kept, headers, RestFormat.RESPONSE_FORMAT, UNAUTHENTICATED_NAME_MAX);
+        keep(kept, headers, RestFormat.REQUEST_ENCODING, UNAUTHENTICATED_NAME_MAX);
         if (ResponseEncoder.acceptsGzip(headers)) {
             kept.add(HttpHeaderNames.ACCEPT_ENCODING, "gzip");
         }

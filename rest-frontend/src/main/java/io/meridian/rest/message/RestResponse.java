@@ -54,6 +54,11 @@ public record RestResponse(
                 headers);
     }
 
+    /** This response with other headers of its own, whose names are in lower case. */
+    public RestResponse withHeaders(Map<String, String> own) {
+        return new RestResponse(status, contentType, body, syncToken, read, own);
+    }
+
     public static RestResponse error(HttpResponseStatus status, String line) {
         return of(status, JSON, JsonReplies.error(line));
     }

@@ -9,18 +9,22 @@ import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestLimits;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Base64;
 
 /** Collects the arguments of all commands in a JSON body into one array, and enforces the limit on their number. */
 final class JsonArguments {
     private static final char REPLACEMENT = '\ufffd';
 
+    private final boolean isBase64;
     private byte[] array;
     private int length;
     private int count;
 
     /** @param bodyBytes the size of the JSON text; if it is UTF-8, as usual, the arguments need no more than that */
-    JsonArguments(int bodyBytes) {
+    JsonArguments(int bodyBytes, boolean isBase64) {
+        this.isBase64 = isBase64;
         array = new byte[bodyBytes];
     }
 
@@ -53,12 +57,29 @@ final class JsonArguments {
                 case START_OBJECT -> throw RestException.badRequest(RestErrors.nestedArgument('{'));
                 case null, default -> throw RestException.badRequest(RestErrors.NOT_AN_ARRAY);
             }
+            if (isBase64) {
+                decode(token, start);
+            }
             if (count == RestLimits.ARGS_MAX) {
                 throw new RestException(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, RestErrors.tooManyArguments(RestLimits.ARGS_MAX));
             }
             count++;
             args.add(start, length);
+        }
+    }
+
+    /** Replaces the last argument by the bytes that it encodes. */
+    private void decode(JsonToken token, int start) throws RestException {
+        if (token != JsonToken.VALUE_STRING) {
+            throw RestException.badRequest(RestErrors.NOT_BASE64);
+        }
+        try {
+            ByteBuffer decoded = Base64.getDecoder().decode(ByteBuffer.wrap(array, start, length - start));
+            length = start + decoded.remaining();
+            decoded.get(array, start, decoded.remaining());
+        } catch (IllegalArgumentException _) {
+            throw RestException.badRequest(RestErrors.NOT_BASE64);
         }
     }
 

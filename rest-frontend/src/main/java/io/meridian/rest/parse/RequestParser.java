@@ -32,6 +32,7 @@ public final class RequestParser {
     private final RestLimits limits;
     private final CommandTable table;
     private final JsonFactory json;
+    private final boolean isBase64;
 
     /**
      * Creates a parser.
@@ -48,6 +49,19 @@ public final class RequestParser {
                         .maxNumberLength(1000)
                         .build())
                 .build();
+        this.isBase64 = false;
+    }
+
+    private RequestParser(RequestParser plain) {
+        this.limits = plain.limits;
+        this.table = plain.table;
+        this.json = plain.json;
+        this.isBase64 = true;
+    }
+
+    /** A parser for JSON bodies in which every argument is base64. It accepts no command text. */
+    public RequestParser forBase64() {
+        return new RequestParser(this);
     }
 
     /**
@@ -151,7 +165,7 @@ public final class RequestParser {
      */
     public List<Args> commandOrText(byte[] body) throws RestException {
         byte[] text = withoutBom(body);
-        return isJson(text) ? List.of(command(body)) : CommandText.read(text, table, limits.commandsMax());
+        return isBase64 || isJson(text) ? List.of(command(body)) : CommandText.read(text, table, limits.commandsMax());
     }
 
     /** Strips the UTF-8 byte order mark, which some editors put at the start of a file. */
@@ -179,7 +193,7 @@ public final class RequestParser {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw RestException.badRequest(RestErrors.NOT_AN_ARRAY);
             }
-            JsonArguments arguments = new JsonArguments(body.length);
+            JsonArguments arguments = new JsonArguments(body.length, isBase64);
             Args args = arguments.next(parser, RestErrors.EMPTY_COMMAND);
             args.moved(arguments.array());
             if (parser.nextToken() != null) {
@@ -200,7 +214,7 @@ public final class RequestParser {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw RestException.badRequest(RestErrors.NOT_A_PIPELINE);
             }
-            JsonArguments arguments = new JsonArguments(body.length);
+            JsonArguments arguments = new JsonArguments(body.length, isBase64);
             List<Args> commands = new ArrayList<>();
             for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
                 if (token != JsonToken.START_ARRAY) {

@@ -238,7 +238,7 @@ class EventStreamTest {
                 Http1Wire.INSTANCE,
                 channel.pipeline().lastContext(),
                 all,
-                new PushMessageFeed(Args.of("MONITOR")),
+                new PushMessageFeed(Args.of("MONITOR"), false),
                 new Traffic());
     }
 

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest;
+
+import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The caller of a request that another port has authenticated.
+ *
+ * @param isValid whether that port's credential still grants the access; it must not block. The session checks the
+ *     database's user itself
+ */
+public record Admission(Access access, ClientOrigin origin, BooleanSupplier isValid) {}
