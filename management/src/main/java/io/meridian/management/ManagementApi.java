@@ -16,6 +16,8 @@ import io.meridian.management.api.Logins;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Accounts;
 import io.meridian.management.identity.Principals;
+import io.meridian.management.identity.TokenPrincipals;
+import io.meridian.management.redis.DataAccess;
 import io.meridian.management.redis.DatabaseChanges;
 import io.meridian.management.redis.DatabaseEndpoints;
 import io.meridian.management.redis.DatabaseLookup;
@@ -28,6 +30,7 @@ import io.meridian.management.region.Addresses;
 import io.meridian.management.region.RegionNames;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
+import io.meridian.router.acl.Credentials;
 import io.meridian.router.acl.SigningKeys;
 import io.meridian.router.audit.Audit;
 import java.time.Duration;
@@ -43,6 +46,7 @@ public final class ManagementApi {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final Directory directory;
     private final DatabaseLookup lookup;
+    private final DataAccess dataAccess;
     private final ApiDispatcher dispatcher;
 
     /**
@@ -58,7 +62,7 @@ public final class ManagementApi {
             Supplier<Topology> topology,
             RegionId region,
             Addresses.Listeners listeners,
-            Optional<SigningKeys> signingKeys,
+            Credentials credentials,
             Audit audit) {}
 
     public ManagementApi(ManagementConfig config, List<Operator> operators, Backend node) {
@@ -69,12 +73,13 @@ public final class ManagementApi {
         this.directory = new Directory(store, accounts, config.limits());
         this.lookup = new DatabaseLookup(databases);
         Principals principals = new Principals(accounts, operators, directory.keys(), directory.teams());
-        this.dispatcher = new ApiDispatcher(new Logins(principals, store, node.audit()), store, trail, node.audit());
+        this.dataAccess = new DataAccess(lookup, node.credentials());
+        Logins logins = new Logins(principals, new TokenPrincipals(node.credentials(), databases), store, node.audit());
+        this.dispatcher = new ApiDispatcher(logins, store, trail, node.audit());
 
+        Optional<SigningKeys> signingKeys = node.credentials().signed().signingKeys();
         DatabaseOptions options = new DatabaseOptions(
-                config.plans(),
-                new RegionNames(config.regions().aliases(), node.topology()),
-                node.signingKeys().isPresent());
+                config.plans(), new RegionNames(config.regions().aliases(), node.topology()), signingKeys.isPresent());
         DatabaseChanges changes =
                 new DatabaseChanges(databases, lookup, options, directory, node.locations(), node.states());
         DatabaseViews views = new DatabaseViews(
@@ -83,7 +88,7 @@ public final class ManagementApi {
                 new Addresses(config.regions(), node.listeners()),
                 node.states(),
                 node.locations(),
-                node.signingKeys());
+                signingKeys);
         endpoints.addAll(new DatabaseEndpoints(lookup, changes, views, config.plans()).endpoints());
         endpoints.addAll(new SettingEndpoints(changes, views, directory).endpoints());
         endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
@@ -95,6 +100,11 @@ public final class ManagementApi {
     /** Finds the databases that a caller may see. */
     public DatabaseLookup lookup() {
         return lookup;
+    }
+
+    /** Finds the database user as which a caller acts. */
+    public DataAccess dataAccess() {
+        return dataAccess;
     }
 
     public Directory directory() {

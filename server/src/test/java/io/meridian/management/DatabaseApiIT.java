@@ -236,7 +236,9 @@ final class DatabaseApiIT {
 
         assertThat(new ManagementClient(alice.url(), Map.of()).get("/").body()).contains("/v2/openapi.json");
         alice.get(CREATE + "/Hinted").fails(404, "use its 'database_id'");
-        withKey(database.get("rest_token").asText()).get("/v2/redis/databases").fails(401, "a database's token");
+        alice.as("alice", database.get("rest_token").asText())
+                .get("/v2/redis/databases")
+                .fails(401, "a database's token");
         assertThat(CommandLines.run(List.of(
                                 "database",
                                 "list",

@@ -45,7 +45,7 @@ final class ConfiguredRecords {
     }
 
     /** Every node derives the same UUID, and adoption keeps it. */
-    private String uuidOf(Database database) {
+    String uuidOf(Database database) {
         return UUID.nameUUIDFromBytes((cluster + "/" + database.id()).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }

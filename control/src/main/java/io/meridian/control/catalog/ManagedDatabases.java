@@ -135,6 +135,16 @@ public final class ManagedDatabases {
                 .toList();
     }
 
+    /** An active database, or a configured one as {@link #listConfigured} describes it. Does not block. */
+    public Optional<DatabaseRecord> find(String uuid) {
+        return findActive(uuid).or(() -> findConfigured(uuid).map(this::describe));
+    }
+
+    /** The UUID of a managed or configured database. */
+    public String uuidOf(Database database) {
+        return database.record().map(DatabaseRecord::getUuid).orElseGet(() -> configured.uuidOf(database));
+    }
+
     /** The tokens that this node can show again: those that were derived from its token key. Does not block. */
     public DatabaseTokens tokensOf(DatabaseRecord record) {
         return tokens.recover(record);

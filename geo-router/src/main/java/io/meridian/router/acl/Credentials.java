@@ -434,8 +434,27 @@ public final class Credentials {
      * like {@link #open(Bytes)}.
      */
     public Optional<Access> reopened(Access before) {
-        return findIn(before.databaseId(), Bytes.of(before.user()), before.digest(), Optional.empty())
-                .filter(now -> !isRotated(before, now.definition()));
+        Optional<Access> found = before.digest().isEmpty()
+                ? openAs(before.databaseId(), before.user())
+                        .filter(now -> now.digest().isEmpty())
+                : findIn(before.databaseId(), Bytes.of(before.user()), before.digest(), Optional.empty());
+        return found.filter(now -> !isRotated(before, now.definition()));
+    }
+
+    /**
+     * The access that a user's oldest password grants, for a caller who has proved in another way that it may act as
+     * that user. Empty if nobody can log in as the user. Throws CommandException like {@link #open(Bytes)}.
+     */
+    public Optional<Access> openAs(int database, String user) {
+        Bytes name = Bytes.of(user);
+        return users.of(database)
+                .flatMap(of -> orNotLoaded(
+                        of,
+                        () -> Optional.ofNullable(of.current().all().get(name))
+                                .map(found -> found.passwords().isEmpty()
+                                        ? ""
+                                        : found.passwords().getFirst())
+                                .flatMap(digest -> lookUp(of, name, digest, Optional.empty()))));
     }
 
     /** The access to a database, if it exists and has a user with this name and password. */

@@ -30,11 +30,17 @@ public final class AccountEndpoints {
 
             boolean operator,
             boolean readOnly,
-            @Doc("The owner whose databases the key opens.") String customerId,
+
+            @Doc("The owner whose databases the key opens; empty for a database's token.")
+            String customerId,
+
             @Nullable String teamId,
 
             @Doc("The caller's role in that team.") @Nullable
-            String role) {}
+            String role,
+
+            @Doc("For a database's token: the only database that it opens. 'name' is then its user.") @Nullable
+            String databaseId) {}
 
     record AuditEntry(
             String logId,
@@ -63,6 +69,7 @@ public final class AccountEndpoints {
         return List.of(
                 Endpoint.named("getCaller", "Describes the caller.", Permission.VIEW_ACCOUNT)
                         .at(HttpMethod.GET, "/v2/account")
+                        .allowsDatabaseTokens()
                         .returns(Caller.class, this::describe),
                 Endpoint.named("listAuditEntries", "Lists the latest changes, newest first.", Permission.VIEW_ACCOUNT)
                         .at(HttpMethod.GET, "/v2/auditlogs")
@@ -76,12 +83,13 @@ public final class AccountEndpoints {
         Principal caller = call.principal();
         return new Caller(
                 caller.name(),
-                caller.isOperator() ? caller.name() : accounts.displayName(caller.name()),
+                caller.kind() == Principal.Kind.ACCOUNT ? accounts.displayName(caller.name()) : caller.name(),
                 caller.isOperator(),
                 caller.isReadOnly(),
-                caller.owner(),
+                caller.token().isPresent() ? "" : caller.owner(),
                 caller.team().orElse(null),
-                caller.team().isPresent() ? caller.role().word() : null);
+                caller.team().isPresent() ? caller.role().word() : null,
+                caller.token().map(Principal.Token::databaseId).orElse(null));
     }
 
     private List<AuditEntry> auditEntries(ApiCall call) {

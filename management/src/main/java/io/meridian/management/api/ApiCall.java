@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ public final class ApiCall {
 
     private final Request request;
     private final Principal principal;
-    private final boolean isCurrent;
+    private final Supplier<Optional<Principal>> recheck;
     private final RecordStore store;
     private final AuditTrail trail;
 
@@ -32,11 +33,19 @@ public final class ApiCall {
     private final Map<String, String> responseHeaders = new LinkedHashMap<>();
     private final Map<String, String> unknownOutcomeFields = new LinkedHashMap<>();
 
+    private boolean isCurrent;
     private String subject = "";
 
-    ApiCall(Request request, Principal principal, boolean isCurrent, RecordStore store, AuditTrail trail) {
+    ApiCall(
+            Request request,
+            Principal principal,
+            Supplier<Optional<Principal>> recheck,
+            boolean isCurrent,
+            RecordStore store,
+            AuditTrail trail) {
         this.request = request;
         this.principal = principal;
+        this.recheck = recheck;
         this.isCurrent = isCurrent;
         this.store = store;
         this.trail = trail;
@@ -48,6 +57,21 @@ public final class ApiCall {
 
     public Principal principal() {
         return principal;
+    }
+
+    /** The caller as it is now; empty if its key was revoked. It does not block, and works on any thread. */
+    public Optional<Principal> currentPrincipal() {
+        return recheck.get();
+    }
+
+    /** The database's token with which the caller has authenticated, if it has. */
+    public Optional<String> sentToken() {
+        return principal.token().flatMap(_ -> Logins.bearerToken(request));
+    }
+
+    /** Fetches the latest records, which the dispatcher does not do for {@code USE_DATA}. */
+    public void refreshRecords() {
+        isCurrent = store.trySync();
     }
 
     /** A parameter of the path. */

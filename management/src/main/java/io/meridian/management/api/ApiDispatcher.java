@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.control.common.ControlException;
 import io.meridian.control.records.RecordStore;
+import io.meridian.http.Authenticator;
 import io.meridian.http.ErrorFormat;
 import io.meridian.http.Handler;
 import io.meridian.http.Request;
@@ -41,6 +42,9 @@ public final class ApiDispatcher {
     /** Marks an answer from records that may be outdated. */
     public static final String STALE_HEADER = "Meridian-Stale";
 
+    /** Half of the port's connections, because an event stream or a blocked command keeps its own. */
+    private static final int MOUNTED_MAX = 512;
+
     private static final Map<String, String> HEADERS = Map.of("X-Content-Type-Options", "nosniff");
 
     /** The format of all errors, including those of the HTTP layer. */
@@ -51,7 +55,8 @@ public final class ApiDispatcher {
     private final RecordStore store;
     private final AuditTrail trail;
     private final Audit audit;
-    private final InFlight inFlight = new InFlight();
+    private final InFlight inFlight = new InFlight(InFlight.TOTAL_MAX);
+    private final InFlight mounted = new InFlight(MOUNTED_MAX);
 
     public ApiDispatcher(Logins logins, RecordStore store, AuditTrail trail, Audit audit) {
         this.logins = logins;
@@ -75,8 +80,11 @@ public final class ApiDispatcher {
             for (Endpoint.Binding binding : endpoint.bindings()) {
                 Set<HttpMethod> methods =
                         binding.method().equals(HttpMethod.GET) ? Route.GET : Set.of(binding.method());
+                Authenticator authenticator = head -> accept(endpoint, head);
                 routes.add(
-                        Route.authenticated(methods, binding.path(), BODY_BYTES_MAX, head -> accept(endpoint, head)));
+                        endpoint.isMounted()
+                                ? Route.mounted(methods, binding.path(), authenticator)
+                                : Route.authenticated(methods, binding.path(), BODY_BYTES_MAX, authenticator));
             }
         }
         return Routes.of(routes.toArray(Route[]::new));
@@ -85,7 +93,7 @@ public final class ApiDispatcher {
     private Handler accept(Endpoint endpoint, Request head) {
         Logins.Attempt attempt = logins.begin(head);
         return request -> logins.resolve(attempt, request)
-                .thenCompose(caller -> start(caller.actor(), () -> handle(endpoint, attempt, caller, request)));
+                .thenCompose(caller -> start(caller.quotaName(), () -> handle(endpoint, attempt, caller, request)));
     }
 
     private CompletableFuture<Response> start(String caller, Supplier<Response> work) {
@@ -105,17 +113,17 @@ public final class ApiDispatcher {
         ApiCall call = null;
         try {
             // Whether a key is read-only never changes, so this refusal needs no other node.
-            if (presumed.isReadOnly()) {
+            if (presumed.isReadOnly() || presumed.token().isPresent()) {
                 requirePermission(presumed, endpoint);
             }
             boolean isCurrent = sync(endpoint);
             Principal caller = logins.confirm(attempt, request);
             requirePermission(caller, endpoint);
-            call = new ApiCall(request, caller, isCurrent, store, trail);
+            call = new ApiCall(request, caller, () -> logins.recheck(attempt, caller), isCurrent, store, trail);
             if (!isCurrent) {
                 call.responseHeader(STALE_HEADER, "true");
             }
-            Response response = endpoint.handler().apply(call);
+            Response response = counted(endpoint.handler().apply(call), caller);
             record(endpoint, presumed, request, call, HttpResponseStatus.OK);
             return response.withHeaders(HEADERS).withHeaders(call.responseHeaders());
         } catch (RuntimeException failure) {
@@ -124,6 +132,17 @@ public final class ApiDispatcher {
             record(endpoint, presumed, request, call, error.status());
             return error;
         }
+    }
+
+    /** Counts a takeover as in flight until it ends. */
+    private Response counted(Response response, Principal caller) {
+        String name = caller.quotaName();
+        return response.takeover()
+                .map(takeover -> Response.takenOver(loan -> {
+                    mounted.enter(name);
+                    takeover.start(loan.whenEnded(() -> mounted.leave(name)));
+                }))
+                .orElse(response);
     }
 
     private static Response render(RuntimeException failure, @Nullable ApiCall call) {
@@ -143,6 +162,9 @@ public final class ApiDispatcher {
             // Operators come from the configuration, and need these answers most while the metadata group is down.
             return true;
         }
+        if (endpoint.permission() == Permission.USE_DATA && !store.predatesFailover() && !store.isTooStale()) {
+            return true;
+        }
         if (!endpoint.permission().isChange()) {
             boolean isCurrent = store.trySync();
             if (!isCurrent && store.predatesFailover()) {
@@ -160,6 +182,10 @@ public final class ApiDispatcher {
     }
 
     private static void requirePermission(Principal caller, Endpoint endpoint) {
+        if (caller.token().isPresent() && !endpoint.allowsDatabaseTokens()) {
+            throw ApiErrors.forbidden(
+                    "a database's token can only read and use its own database: this request needs an API key");
+        }
         Optional<String> refusal = caller.refusal(endpoint.permission());
         if (refusal.isPresent()) {
             throw ApiErrors.forbidden(refusal.get());
@@ -190,6 +216,8 @@ public final class ApiDispatcher {
 
     /** Refuses further requests, and waits for the current ones. Returns whether they have ended in time. */
     public boolean drain(Duration timeout) throws InterruptedException {
-        return inFlight.drain(timeout);
+        long start = System.nanoTime();
+        boolean areHandled = inFlight.drain(timeout);
+        return mounted.drain(timeout.minusNanos(System.nanoTime() - start)) && areHandled;
     }
 }

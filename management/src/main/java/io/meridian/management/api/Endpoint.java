@@ -3,6 +3,7 @@ package io.meridian.management.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.http.Response;
+import io.meridian.http.Takeover;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Json;
 import io.meridian.management.json.Shape;
@@ -24,6 +25,8 @@ import java.util.function.Function;
  * The routes and the OpenAPI document are both derived from it.
  *
  * @param name the {@code operationId}, which also names the operation in the node's audit log
+ * @param allowsDatabaseTokens whether a database's token may call it, for that database
+ * @param isMounted whether the handler runs before the body is read, and returns a takeover
  * @param body empty if it takes none
  * @param result the shape of a JSON result; empty if only {@code rawTypes} describe the result
  * @param rawTypes the content types of a result that the handler renders itself
@@ -33,6 +36,8 @@ public record Endpoint(
         String name,
         String summary,
         Permission permission,
+        boolean allowsDatabaseTokens,
+        boolean isMounted,
         List<Binding> bindings,
         List<Parameter> parameters,
         Optional<Shape> body,
@@ -59,11 +64,20 @@ public record Endpoint(
         private final Permission permission;
         private final List<Binding> bindings = new ArrayList<>();
         private final List<Parameter> parameters = new ArrayList<>();
+        private boolean allowsDatabaseTokens;
+        private boolean isMounted;
 
         private Builder(String name, String summary, Permission permission) {
             this.name = name;
             this.summary = summary;
             this.permission = permission;
+            this.allowsDatabaseTokens = permission == Permission.USE_DATA;
+        }
+
+        /** Lets a database's token call it. The handler must then show nothing but that token's database. */
+        public Builder allowsDatabaseTokens() {
+            allowsDatabaseTokens = true;
+            return this;
         }
 
         /** Adds a path. Call it again for each spelling that some client uses. */
@@ -119,6 +133,16 @@ public record Endpoint(
             return build(Optional.empty(), Optional.empty(), contentTypes, handler);
         }
 
+        /**
+         * For a request that another frontend reads and answers.
+         *
+         * @param body only describes the body; empty if there is none
+         */
+        public Endpoint mounts(Optional<Shape> body, List<String> contentTypes, Function<ApiCall, Takeover> handler) {
+            isMounted = true;
+            return build(body, Optional.empty(), contentTypes, call -> Response.takenOver(handler.apply(call)));
+        }
+
         private Endpoint build(Optional<Shape> body, Shape result, Function<ApiCall, Response> handler) {
             return build(body, Optional.of(result), List.of(), handler);
         }
@@ -143,6 +167,8 @@ public record Endpoint(
                     name,
                     summary,
                     permission,
+                    allowsDatabaseTokens,
+                    isMounted,
                     List.copyOf(bindings),
                     List.copyOf(parameters),
                     body,

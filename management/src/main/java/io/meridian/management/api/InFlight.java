@@ -12,8 +12,13 @@ final class InFlight {
     static final int PER_CALLER_MAX = 64;
 
     private final Map<String, Integer> byCaller = new HashMap<>();
+    private final int totalMax;
     private int total;
     private boolean isClosed;
+
+    InFlight(int totalMax) {
+        this.totalMax = totalMax;
+    }
 
     /** Counts a request, or throws. */
     synchronized void enter(String caller) {
@@ -23,7 +28,7 @@ final class InFlight {
         if (byCaller.getOrDefault(caller, 0) >= PER_CALLER_MAX) {
             throw ApiErrors.tooManyRequests("an account may have " + PER_CALLER_MAX + " requests in flight", 1);
         }
-        if (total >= TOTAL_MAX) {
+        if (total >= totalMax) {
             throw ApiErrors.unavailable("this node is handling too many requests");
         }
         byCaller.merge(caller, 1, Integer::sum);

@@ -2,14 +2,19 @@
 package io.meridian.management.api;
 
 import io.meridian.control.records.RecordStore;
+import io.meridian.engine.CommandException;
+import io.meridian.http.Authorization;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
 import io.meridian.management.identity.Credential;
 import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.identity.Principal;
 import io.meridian.management.identity.Principals;
+import io.meridian.management.identity.TokenPrincipals;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
+import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.listener.ClientPort;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -27,6 +32,7 @@ public final class Logins {
     private static final int LOOKUPS_MAX = 64;
 
     private final Principals principals;
+    private final TokenPrincipals tokens;
     private final RecordStore store;
     private final Audit audit;
     private final FailedLogins failures = new FailedLogins(System::nanoTime);
@@ -35,12 +41,13 @@ public final class Logins {
     /**
      * A request that may send its body.
      *
-     * @param known empty if its key may be too new for this node
+     * @param known empty if its key or token may be too new for this node
      */
     record Attempt(Credential credential, Optional<Principal> known) {}
 
-    public Logins(Principals principals, RecordStore store, Audit audit) {
+    public Logins(Principals principals, TokenPrincipals tokens, RecordStore store, Audit audit) {
         this.principals = principals;
+        this.tokens = tokens;
         this.store = store;
         this.audit = audit;
     }
@@ -56,7 +63,9 @@ public final class Logins {
         if (waitNanos > 0) {
             // A configured key must fail even if it is right, or the answer would confirm a guess. A generated one
             // cannot be guessed, so it keeps working for those who share an address with someone who is guessing.
-            Optional<Principal> generated = credential.flatMap(principals::findGenerated);
+            Optional<Principal> generated = credential
+                    .flatMap(principals::findGenerated)
+                    .or(() -> credential.filter(Credential::isDatabaseToken).flatMap(_ -> findKnownToken(head)));
             if (generated.isPresent()) {
                 return new Attempt(credential.orElseThrow(), generated);
             }
@@ -66,10 +75,53 @@ public final class Logins {
                     "too many failed logins from this address: try again in " + seconds + " s", seconds);
         }
         Optional<Principal> known = credential.flatMap(principals::find);
-        if (known.isEmpty() && credential.filter(Credential::isGenerated).isEmpty()) {
-            throw failed(head, credential);
+        if (known.isPresent() || credential.filter(Credential::isGenerated).isPresent()) {
+            return new Attempt(credential.orElseThrow(), known);
         }
-        return new Attempt(credential.orElseThrow(), known);
+        try {
+            Principal user = findToken(head).orElseThrow(() -> failed(head, credential));
+            return new Attempt(credential.orElseThrow(), Optional.of(user));
+        } catch (CommandException _) {
+            if (!credential.orElseThrow().isDatabaseToken()) {
+                // It may be a wrong guess at a configured key, whatever the lookup will say.
+                failures.add(head.peer().remote());
+            }
+            return new Attempt(credential.orElseThrow(), Optional.empty());
+        }
+    }
+
+    /** The request's bearer token, if it has one. */
+    static Optional<String> bearerToken(Request request) {
+        return Authorization.parse(request.headers().get(AUTHORIZATION, ""))
+                .filter(given -> given.user().isEmpty())
+                .map(Authorization::secret);
+    }
+
+    /** Finds a database's user by the REST port's rules. Throws CommandException if this node cannot decide yet. */
+    private Optional<Principal> findToken(Request request) {
+        ClientOrigin origin = ClientOrigin.at(request.peer().remote()).withUnsigned(true);
+        return bearerToken(request).flatMap(tokens::find).filter(user -> isAdmitted(user, origin));
+    }
+
+    private Optional<Principal> findKnownToken(Request request) {
+        try {
+            return findToken(request);
+        } catch (CommandException _) {
+            // An address that has failed too often gets no lookups.
+            return Optional.empty();
+        }
+    }
+
+    private boolean isAdmitted(Principal user, ClientOrigin origin) {
+        Access access = user.token().orElseThrow().access();
+        Optional<ClientOrigin.Refusal> refusal =
+                origin.refusal(access.database(), access.definition().access());
+        refusal.ifPresent(why -> audit.record(origin.denied(access, WHAT, why)));
+        if (refusal.equals(Optional.of(ClientOrigin.Refusal.UNSIGNED))) {
+            throw unauthorized(
+                    "this database accepts only signed requests, which this port does not take: use an API key");
+        }
+        return refusal.isEmpty();
     }
 
     /** Finds the caller, after fetching the latest keys if its key is unknown. The stage fails to reject it. */
@@ -79,6 +131,10 @@ public final class Logins {
         }
         if (!lookups.tryAcquire()) {
             throw ApiErrors.unavailable("this node is looking up too many unknown keys");
+        }
+        if (!attempt.credential().isGenerated()) {
+            return CompletableFuture.supplyAsync(() -> awaitToken(attempt, request), Thread::startVirtualThread)
+                    .whenComplete((_, _) -> lookups.release());
         }
         return store.refresh()
                 .whenComplete((_, _) -> lookups.release())
@@ -92,18 +148,32 @@ public final class Logins {
 
     /** Checks a credential again after the node has fetched the latest records, which may have revoked it. */
     Principal confirm(Attempt attempt, Request request) {
-        return principals
-                .find(attempt.credential())
+        return principals.find(attempt.credential()).orElseGet(() -> awaitToken(attempt, request));
+    }
+
+    private Principal awaitToken(Attempt attempt, Request request) {
+        return Lookups.await(() -> findToken(request))
                 .orElseThrow(() -> failed(request, Optional.of(attempt.credential())));
+    }
+
+    /** What has become of a confirmed caller, without blocking. A database's token is checked through its access. */
+    Optional<Principal> recheck(Attempt attempt, Principal confirmed) {
+        if (confirmed.token().isPresent()) {
+            return Optional.of(confirmed);
+        }
+        return store.isTooStale() ? Optional.empty() : principals.find(attempt.credential());
     }
 
     private HttpException failed(Request request, Optional<Credential> credential) {
         failures.add(request.peer().remote());
         audit.record(denial(request, credential));
+        if (credential.filter(Credential::isDatabaseToken).isEmpty()) {
+            return unauthorized("the name or the API key is wrong");
+        }
         return unauthorized(
-                credential.filter(Credential::isDatabaseToken).isPresent()
-                        ? "this is a database's token, which works on the RESP and REST ports; this port needs an API key"
-                        : "the name or the API key is wrong");
+                credential.get().name().isPresent()
+                        ? "this is a database's token, not an API key: send it as a bearer token, without a name"
+                        : "this database's token is wrong or was replaced, or the database does not allow this address");
     }
 
     private AuditEvent denial(Request request, Optional<Credential> credential) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class OpenApi {
     public static final String PATH = "/v2/openapi.json";
 
-    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
+    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)(?:\\.\\.\\.)?}");
     private static final String JSON_TYPE = "application/json";
     private static final String ERRORS = "400: invalid request. 401: wrong credentials. 403: not permitted. "
             + "404: not found. 409: conflicts with the current state or a limit. 413: body too large. "
@@ -57,7 +57,7 @@ public final class OpenApi {
         for (Endpoint endpoint : endpoints) {
             for (int i = 0; i < endpoint.bindings().size(); i++) {
                 Endpoint.Binding binding = endpoint.bindings().get(i);
-                ObjectNode path = paths.withObjectProperty(binding.path());
+                ObjectNode path = paths.withObjectProperty(binding.path().replace("...}", "}"));
                 String method = binding.method().name().toLowerCase(Locale.ROOT);
                 if (path.has(method)) {
                     throw new IllegalArgumentException("two endpoints have " + binding);

@@ -7,6 +7,11 @@ public enum Permission {
     VIEW_CLUSTER,
     VIEW_DATABASES,
     MANAGE_DATABASES,
+    /**
+     * A database's keys and traffic, as far as the ACL of the caller's database user allows. Like the REST port, such
+     * an endpoint relies on the node's copy of the records, and does not wait for the metadata group.
+     */
+    USE_DATA,
     /** Usage and statements. */
     VIEW_BILLING,
     /** Teams, API keys and the audit log. */

@@ -1,21 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.router.common.Access;
 import java.util.Optional;
 
 /**
  * An authenticated caller.
  *
- * @param name of the account or the operator
- * @param owner whose databases it acts on: see {@link Owners}
+ * @param name of the account, the operator or the database's user
+ * @param owner whose databases it acts on: see {@link Owners}. For a database's token, that database's owner
  * @param role its role in the team that the key is for; {@code OWNER} for any other key
  * @param source the credential, for audit logs
+ * @param token what the credential opens, if it is a database's token
  */
-public record Principal(Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source) {
+public record Principal(
+        Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source, Optional<Token> token) {
     /** Where the caller is defined. */
     public enum Kind {
         ACCOUNT,
-        OPERATOR
+        OPERATOR,
+        DATABASE_USER
+    }
+
+    /**
+     * What a database's token opens.
+     *
+     * @param databaseId the database's UUID
+     */
+    public record Token(String databaseId, Access access) {}
+
+    /** An account or an operator. */
+    Principal(Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source) {
+        this(kind, name, owner, role, isReadOnly, source, Optional.empty());
     }
 
     public boolean isOperator() {
@@ -24,21 +41,25 @@ public record Principal(Kind kind, String name, String owner, TeamRole role, boo
 
     /** The team that the key is limited to. */
     public Optional<String> team() {
-        return Owners.teamOf(owner);
+        return token.isPresent() ? Optional.empty() : Owners.teamOf(owner);
     }
 
     /** Whether it may see what belongs to an owner. */
     public boolean sees(String other) {
-        return isOperator() || owner.equals(other);
+        return isOperator() || (kind == Kind.ACCOUNT && owner.equals(other));
+    }
+
+    public boolean sees(DatabaseRecord database) {
+        return token.map(own -> own.databaseId().equals(database.getUuid())).orElseGet(() -> sees(database.getOwner()));
     }
 
     public boolean seesStandardTokens() {
-        return !isReadOnly;
+        return token.isEmpty() && !isReadOnly;
     }
 
     /** An operator without the role {@code admin} may read no data, and so sees no token at all. */
     public boolean seesReadOnlyTokens() {
-        return !isReadOnly || !isOperator();
+        return token.isEmpty() && (!isReadOnly || !isOperator());
     }
 
     /** Why it lacks a permission; empty if it has it. */
@@ -51,7 +72,12 @@ public record Principal(Kind kind, String name, String owner, TeamRole role, boo
             return Optional.of("Readonly API key: "
                     + (isOperator() ? "changes require the role 'admin'" : "it cannot change anything"));
         }
-        boolean needsDatabases = permission == Permission.VIEW_DATABASES || permission == Permission.MANAGE_DATABASES;
+        if (permission == Permission.USE_DATA && isOperator() && isReadOnly) {
+            return Optional.of("access to a database's data requires the role 'admin'");
+        }
+        boolean needsDatabases = permission == Permission.VIEW_DATABASES
+                || permission == Permission.MANAGE_DATABASES
+                || permission == Permission.USE_DATA;
         return needsDatabases && !role.usesDatabases()
                 ? Optional.of("the role '" + role.word() + "' has no access to databases")
                 : Optional.empty();
@@ -59,6 +85,12 @@ public record Principal(Kind kind, String name, String owner, TeamRole role, boo
 
     /** The name in audit logs, which tells an account from an operator of the same name. */
     public String actor() {
-        return (isOperator() ? "operator " : "account ") + name;
+        return token.map(own -> "user " + own.access().database() + "/" + name)
+                .orElseGet(() -> (isOperator() ? "operator " : "account ") + name);
+    }
+
+    /** Whose limit on concurrent requests applies. An owner's tokens share one, however many databases it creates. */
+    public String quotaName() {
+        return token.isPresent() ? "tokens of " + owner : actor();
     }
 }

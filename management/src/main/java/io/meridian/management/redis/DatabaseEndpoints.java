@@ -149,6 +149,7 @@ public final class DatabaseEndpoints {
                                 "Lists the caller's databases, oldest first.",
                                 Permission.VIEW_DATABASES)
                         .at(HttpMethod.GET, "/v2/redis/databases")
+                        .allowsDatabaseTokens()
                         .query("search", "Only those whose label, name or id contains this text, in any case.")
                         .query("owner", "Only those of this owner.")
                         .query("offset", "How many to skip. The header X-Total-Count has the number of all matches.")
@@ -161,6 +162,7 @@ public final class DatabaseEndpoints {
                         .returns(CreateDatabase.class, RedisDatabase.class, this::create),
                 Endpoint.named("getDatabase", "Shows a database.", Permission.VIEW_DATABASES)
                         .at(HttpMethod.GET, "/v2/redis/database/{id}")
+                        .allowsDatabaseTokens()
                         .query("credentials", "'hide' leaves the tokens out.")
                         .returns(
                                 RedisDatabase.class,

@@ -8,6 +8,7 @@ import io.meridian.management.identity.Principal;
 import io.meridian.proto.DatabaseRecord;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,26 +22,25 @@ public final class DatabaseLookup {
         this.databases = databases;
     }
 
-    /** Whether a record only describes a database of the configuration files. Only operators see those. */
+    /** Whether a record only describes a database of the configuration files. Only operators, and its own tokens, see it. */
     public static boolean isConfigured(DatabaseRecord record) {
         return record.getRevision() == 0;
     }
 
     /** An active database, by its UUID. It may be a {@linkplain #isConfigured configured} one. */
     public DatabaseRecord require(ApiCall call, String id) {
-        return databases
-                .records()
-                .find(id)
-                .filter(record -> isVisible(record, call.principal()))
-                .or(() -> configured(call)
-                        .filter(record -> record.getUuid().equals(id))
-                        .findFirst())
+        return find(call.principal(), id)
                 .orElseThrow(() -> UUID_TEXT.matcher(id).matches()
                         ? call.missing("database")
                         : ApiErrors.notFound("there is no such database: use its 'database_id', not its name"));
     }
 
-    /** The same for a database that is to be changed, which a configured one cannot be. */
+    /** Like {@link #require}; it works on any thread. */
+    Optional<DatabaseRecord> find(Principal caller, String id) {
+        return databases.find(id).filter(record -> isVisible(record, caller));
+    }
+
+    /** Like {@link #require}, for a database that is to be changed, which a configured one cannot be. */
     public DatabaseRecord requireManaged(ApiCall call, String id) {
         DatabaseRecord record = require(call, id);
         if (isConfigured(record)) {
@@ -52,6 +52,9 @@ public final class DatabaseLookup {
     /** The configured databases first, then the others from the oldest. */
     public List<DatabaseRecord> visibleTo(ApiCall call) {
         Principal caller = call.principal();
+        if (caller.token().isPresent()) {
+            return find(caller, caller.token().get().databaseId()).stream().toList();
+        }
         Stream<DatabaseRecord> candidates = caller.isOperator()
                 ? databases.records().all()
                 : databases.records().ownedBy(caller.owner());
@@ -66,6 +69,6 @@ public final class DatabaseLookup {
     }
 
     private static boolean isVisible(DatabaseRecord record, Principal caller) {
-        return record.getState() == DatabaseRecord.State.ACTIVE && caller.sees(record.getOwner());
+        return record.getState() == DatabaseRecord.State.ACTIVE && caller.sees(record);
     }
 }

@@ -104,13 +104,27 @@ public final class DatabaseViews {
         return further.isEmpty() ? null : further;
     }
 
+    /** The token that the caller itself has sent, if it is this user's. */
+    private static Secrets sentBy(ApiCall call, String user, boolean isReadOnly) {
+        Principal caller = call.principal();
+        return call.sentToken()
+                .filter(_ -> caller.name().equals(user) && caller.isReadOnly() == isReadOnly)
+                .map(token -> new Secrets(token, null, null))
+                .orElse(Secrets.HIDDEN);
+    }
+
+    private Secrets visibleSecrets(
+            ApiCall call, DatabaseRecord record, DatabaseTokens tokens, String user, boolean isReadOnly) {
+        Principal caller = call.principal();
+        boolean isVisible = isReadOnly ? caller.seesReadOnlyTokens() : caller.seesStandardTokens();
+        return isVisible ? secretsOf(record, user, tokens, !isReadOnly) : sentBy(call, user, isReadOnly);
+    }
+
     private RedisDatabase of(ApiCall call, DatabaseRecord record, DatabaseTokens tokens, boolean showsSecrets) {
         Principal caller = call.principal();
-        Secrets standard = showsSecrets && caller.seesStandardTokens()
-                ? secretsOf(record, User.DEFAULT, tokens, true)
-                : Secrets.HIDDEN;
-        Secrets readOnly = showsSecrets && caller.seesReadOnlyTokens()
-                ? secretsOf(record, DatabaseTokens.READ_ONLY_USER, tokens, false)
+        Secrets standard = showsSecrets ? visibleSecrets(call, record, tokens, User.DEFAULT, false) : Secrets.HIDDEN;
+        Secrets readOnly = showsSecrets
+                ? visibleSecrets(call, record, tokens, DatabaseTokens.READ_ONLY_USER, true)
                 : Secrets.HIDDEN;
         Locations.Location location = locations.of(record);
         PlacementRecord placement = Placements.promised(record, location);
@@ -125,6 +139,8 @@ public final class DatabaseViews {
                 .mergeFrom(record.getLimits())
                 .build();
         String linearizable = Consistency.LINEARIZABLE.text();
+        // A read-only token may be public, and its owner's name and address are not.
+        String owner = caller.token().isPresent() ? "" : record.getOwner();
         String policy = record.getEvictionPolicy();
         return new RedisDatabase(
                 record.getUuid(),
@@ -140,8 +156,8 @@ public final class DatabaseViews {
                 states.isRestoring(record) ? "restoring" : location.modifyingState(),
                 List.of("free", "payg").contains(record.getPlan()) ? record.getPlan() : "paid",
                 record.getPlan(),
-                record.getOwner(),
-                accounts.displayName(record.getOwner()),
+                owner,
+                accounts.displayName(owner),
                 standard.token(),
                 standard.token(),
                 readOnly.token(),

@@ -169,6 +169,7 @@ public final class BillingEndpoints {
                                 "Returns a database's usage in a month, by day.",
                                 Permission.VIEW_BILLING)
                         .at(HttpMethod.GET, "/v2/redis/usage/{id}")
+                        .allowsDatabaseTokens()
                         .query("month", MONTH_DOC)
                         .returns(MonthUsage.class, this::usage),
                 Endpoint.named(

@@ -72,6 +72,7 @@ public final class StatisticsEndpoints {
                         "Returns a database's recent activity and usage on all nodes.",
                         Permission.VIEW_DATABASES)
                 .at(HttpMethod.GET, "/v2/redis/stats/{id}")
+                .allowsDatabaseTokens()
                 .query("period", "One of " + periods() + "; the default is 1h.")
                 .returns(DatabaseStatistics.class, this::get));
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class InFlightTest {
-    private final InFlight inFlight = new InFlight();
+    private final InFlight inFlight = new InFlight(InFlight.TOTAL_MAX);
 
     private void fill(String caller) {
         for (int i = 0; i < InFlight.PER_CALLER_MAX; i++) {

@@ -9,6 +9,7 @@ import io.meridian.control.doctor.Doctor;
 import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
 import io.meridian.http.Routes;
+import io.meridian.http.Takeover;
 import io.meridian.management.ManagementApi;
 import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.ApiErrors;
@@ -16,10 +17,14 @@ import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
 import io.meridian.management.identity.FailedLogins;
+import io.meridian.management.redis.DataGrant;
+import io.meridian.management.redis.RestEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
 import io.meridian.metadata.HostPort;
+import io.meridian.rest.Admission;
+import io.meridian.rest.RestMount;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.server.config.NodeConfig;
@@ -56,6 +61,7 @@ final class ConsoleListener implements AutoCloseable {
     private final NodeConfig config;
     private final Optional<Certificates> certificates;
     private final ManagementApi api;
+    private final RestMount rest;
     private final ClusterMonitor monitor;
     // Confined to the listener's event loop.
     private final Map<String, Integer> connectionsByClient = new HashMap<>();
@@ -88,7 +94,7 @@ final class ConsoleListener implements AutoCloseable {
                                 serving.restAddress(),
                                 config.respAddress(config.node()),
                                 certificates.isPresent()),
-                        serving.router().credentials().signed().signingKeys(),
+                        serving.router().credentials(),
                         audit));
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>(
@@ -101,6 +107,8 @@ final class ConsoleListener implements AutoCloseable {
                         serving.catalog().databases().records(),
                         serving.placement().locations())
                 .all());
+        this.rest = serving.newRestMount();
+        endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(
@@ -108,6 +116,11 @@ final class ConsoleListener implements AutoCloseable {
                 .all());
         Routes routes = ConsoleSite.bundled().routes().and(api.routes(endpoints, Version.text()));
         this.listener = HttpListener.start(address.host(), address.port(), routes, options());
+        serving.closeLast(listener);
+    }
+
+    private Takeover serveRest(DataGrant grant, String path) {
+        return rest.serve(new Admission(grant.access(), grant.origin(), grant::isCallerValid), path);
     }
 
     private HttpListener.Options options() {
@@ -157,6 +170,7 @@ final class ConsoleListener implements AutoCloseable {
     /** Lets the current requests end, for at most {@code timeouts.shutdown}. */
     @Override
     public void close() {
+        rest.endEventStreams();
         try {
             if (!api.drain(config.timeouts().shutdown())) {
                 LOG.warn("stopping with management requests unanswered");
@@ -164,7 +178,7 @@ final class ConsoleListener implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            listener.close();
+            listener.stopServing();
             monitor.close();
         }
     }

@@ -16,6 +16,7 @@ import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.Topology;
 import io.meridian.resp.RespServer;
+import io.meridian.rest.RestMount;
 import io.meridian.rest.RestServer;
 import io.meridian.router.Router;
 import io.meridian.router.acl.Credentials;
@@ -509,6 +510,16 @@ public final class Serving implements AutoCloseable {
 
     public InetSocketAddress respAddress() {
         return resp.address();
+    }
+
+    /** Lets another port serve the REST API. */
+    RestMount newRestMount() {
+        return new RestMount(rest);
+    }
+
+    /** Closes something after all components, such as an event loop on which the router has had sessions. */
+    void closeLast(AutoCloseable part) {
+        components.addLast(part);
     }
 
     public InetSocketAddress restAddress() {

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management.redis;
+
+import io.meridian.http.Takeover;
+import io.meridian.management.api.ApiCall;
+import io.meridian.management.api.Endpoint;
+import io.meridian.management.identity.Permission;
+import io.meridian.management.json.Shape;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+import java.util.Optional;
+
+/** Mounts each database's REST API below its path, so that a browser needs only one origin and one credential. */
+public final class RestEndpoints {
+    private static final String BASE = "/v2/redis/database/{id}/rest";
+    private static final List<String> REPLIES = List.of("application/json", "application/octet-stream");
+    private static final List<String> EVENTS = List.of("text/event-stream");
+    private static final Shape COMMAND = new Shape.ListOf(Shape.Scalar.STRING);
+    private static final Shape COMMANDS = new Shape.ListOf(COMMAND);
+
+    private final DataAccess access;
+    private final Frontend frontend;
+
+    /** The REST frontend. */
+    @FunctionalInterface
+    public interface Frontend {
+        /**
+         * Serves one request.
+         *
+         * @param path what the request's path would be on the REST port, still percent-encoded
+         */
+        Takeover serve(DataGrant grant, String path);
+    }
+
+    public RestEndpoints(DataAccess access, Frontend frontend) {
+        this.access = access;
+        this.frontend = frontend;
+    }
+
+    public List<Endpoint> all() {
+        return List.of(
+                commands("runCommand", "Runs one command.")
+                        .at(HttpMethod.POST, BASE)
+                        .mounts(Optional.of(COMMAND), REPLIES, this::serve),
+                commands("runPipeline", "Runs commands in order, not atomically.")
+                        .at(HttpMethod.POST, BASE + "/pipeline")
+                        .mounts(Optional.of(COMMANDS), REPLIES, this::serve),
+                commands("runTransaction", "Runs commands as one transaction.")
+                        .at(HttpMethod.POST, BASE + "/multi-exec")
+                        .mounts(Optional.of(COMMANDS), REPLIES, this::serve),
+                events("subscribe", "Streams a channel's messages.", "/subscribe/{channel...}"),
+                events("subscribeToPattern", "Streams the messages of matching channels.", "/psubscribe/{pattern...}"),
+                commands("runCommandInPath", "Serves any other path of the REST API, such as get/KEY or stream/KEY.")
+                        .at(HttpMethod.GET, BASE + "/{path...}")
+                        .at(HttpMethod.POST, BASE + "/{path...}")
+                        .at(HttpMethod.PUT, BASE + "/{path...}")
+                        .mounts(Optional.empty(), REPLIES, this::serve));
+    }
+
+    private static Endpoint.Builder commands(String name, String summary) {
+        return Endpoint.named(name, summary, Permission.USE_DATA)
+                .header("Meridian-Request-Encoding", "'base64': every argument in a JSON body is base64.")
+                .header("Upstash-Response-Format", "'resp2': the replies are RESP2 instead of JSON.")
+                .header("Upstash-Encoding", "'base64': the strings in a JSON response are base64.")
+                .header(
+                        "Meridian-Consistency",
+                        "The level of the reads: eventual, session, bounded=MS or linearizable.")
+                .header("Upstash-Sync-Token", "From an earlier response; reads see at least what it covers.")
+                .header("Idempotency-Key", "A request with the same key is applied only once.");
+    }
+
+    private Endpoint events(String name, String summary, String path) {
+        return Endpoint.named(name, summary, Permission.USE_DATA)
+                .at(HttpMethod.GET, BASE + path)
+                .header("Meridian-Request-Encoding", "'base64': each event is a JSON array of base64 strings.")
+                .mounts(Optional.empty(), EVENTS, this::serve);
+    }
+
+    private Takeover serve(ApiCall call) {
+        int baseLength =
+                BASE.replace("{id}", call.request().rawPathParameter("id")).length();
+        String path = call.request().rawPath().substring(baseLength);
+        return frontend.serve(access.open(call, call.path("id")), path.isEmpty() ? "/" : path);
+    }
+}

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.management;
+
+import static io.meridian.server.testing.ManagementClient.idOf;
+import static io.meridian.server.testing.ManagementClient.pathOf;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.RunningCluster;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A database's REST API on the console port, and a database's token as a caller of that port. */
+final class RestMountIT {
+    private static final String BINARY = "\0\u00ff\r\n,\u0080\"";
+
+    @RegisterExtension
+    static final RunningCluster CLUSTER =
+            new RunningCluster(new ClusterPlan(List.of("us"), 1, 0, "").with(ManagementClient.SETTINGS));
+
+    private final LocalCluster cluster = CLUSTER.get();
+    private final ManagementClient alice = ManagementClient.of(cluster, "us-1", "alice");
+    private final ManagementClient root = ManagementClient.of(cluster, "us-1", "root");
+
+    private static String restOf(JsonNode database) {
+        return pathOf(database) + "/rest";
+    }
+
+    private ManagementClient bearer(JsonNode holder, String field) {
+        return new ManagementClient(
+                alice.url(),
+                Map.of("Authorization", "Bearer " + holder.get(field).asText()));
+    }
+
+    private static ManagementClient exact(ManagementClient caller) {
+        return caller.with("Meridian-Request-Encoding", "base64").with("Upstash-Response-Format", "resp2");
+    }
+
+    private static String base64(String... words) {
+        return Stream.of(words)
+                .map(word -> Base64.getEncoder().encodeToString(word.getBytes(ISO_8859_1)))
+                .collect(Collectors.joining("\",\"", "[\"", "\"]"));
+    }
+
+    private static String bulk(String value) {
+        return "$" + value.length() + "\r\n" + value + "\r\n";
+    }
+
+    private static String result(ManagementClient.Answer answer) {
+        return answer.ok().get("result").asText();
+    }
+
+    @Test
+    void commandsAndManagementRequestsShareAConnection() throws IOException {
+        JsonNode database = alice.create("Shared");
+        String rest = restOf(database);
+        try (RawConnection page = new RawConnection(
+                alice.with("Origin", "https://elsewhere.example").with("Meridian-Consistency", "linearizable"))) {
+            assertThat(page.send("POST", rest, "[\"SET\",\"a\",\"1\"]").body()).isEqualTo("{\"result\":\"OK\"}");
+            assertThat(page.send("GET", "/v2/account", "").body()).contains("alice");
+            assertThat(page.send("POST", rest, "[\"NOSUCH\"]").status()).isEqualTo(400);
+            assertThat(page.send("POST", rest + "/set/b?EX=100", "two").status())
+                    .isEqualTo(200);
+            page.write(page.head("POST", rest + "/pipeline", "Transfer-Encoding: chunked")
+                    + "d\r\n[[\"GET\",\"b\"]]\r\n0\r\n\r\n");
+            assertThat(page.read().body()).isEqualTo("[{\"result\":\"two\"}]");
+
+            RawConnection.Answer read = page.send("GET", rest + "/get/a", "");
+            assertThat(read.body()).isEqualTo("{\"result\":\"1\"}");
+            assertThat(read.headers())
+                    .containsEntry("meridian-served-by", "us/us-1")
+                    .containsEntry("meridian-consistency", "linearizable")
+                    .containsEntry("cache-control", "no-store")
+                    .containsKeys("upstash-sync-token", "meridian-staleness-ms", "x-content-type-options")
+                    .doesNotContainKeys("access-control-allow-origin", "connection");
+        }
+        ManagementClient retrying = alice.with("Idempotency-Key", "once");
+        assertThat(result(retrying.post(rest, "['INCR','a']"))).isEqualTo("2");
+        assertThat(result(retrying.post(rest, "['INCR','a']"))).isEqualTo("2");
+    }
+
+    @Test
+    void aPipelinedRequestIsNotRunAndTheConnectionCloses() throws IOException {
+        String rest = restOf(alice.create("Pipelined"));
+        try (RawConnection client = new RawConnection(alice)) {
+            client.write(client.request("GET", rest + "/incr/n", "") + client.request("GET", rest + "/incr/n", ""));
+
+            assertThat(client.read().body()).isEqualTo("{\"result\":1}");
+            assertThat(client.isAtEnd()).isTrue();
+        }
+        assertThat(result(alice.get(rest + "/incr/n"))).isEqualTo("2");
+    }
+
+    @Test
+    void everyByteSurvivesInCommandsTransactionsAndEvents() throws IOException {
+        String rest = restOf(alice.create("Binary"));
+        try (RawConnection client = new RawConnection(exact(alice));
+                RawConnection listener = new RawConnection(exact(alice))) {
+            String commands = "[" + base64("SET", BINARY, BINARY) + "," + base64("GET", BINARY) + "]";
+            for (String path : List.of("/pipeline", "/multi-exec")) {
+                assertThat(client.send("POST", rest + path, commands).body()).isEqualTo("+OK\r\n" + bulk(BINARY));
+            }
+            assertThat(client.send("POST", rest, "[\"GET\",\"?\"]").body())
+                    .startsWith("-ERR")
+                    .contains("base64");
+
+            assertThat(listener.send("GET", rest + "/subscribe/%00%FF%2F", "").status())
+                    .isEqualTo(200);
+            assertThat(listener.event()).isEqualTo("data: " + base64("subscribe", "\0\u00ff/", "1"));
+            client.send("POST", rest, base64("PUBLISH", "\0\u00ff/", BINARY));
+            assertThat(listener.event()).isEqualTo("data: " + base64("message", "\0\u00ff/", BINARY));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aValueOfTenMebibytesIsWrittenAndReadBack() throws IOException {
+        String rest = restOf(alice.create("Large"));
+        byte[] bytes = new byte[10 * 1024 * 1024 - "SETk".length()];
+        new Random(1).nextBytes(bytes);
+        String value = new String(bytes, ISO_8859_1);
+        try (RawConnection client = new RawConnection(exact(alice).with("Meridian-Consistency", "linearizable"))) {
+            assertThat(client.send("POST", rest, base64("SET", "k", value)).body())
+                    .isEqualTo("+OK\r\n");
+            assertThat(client.send("POST", rest, base64("GET", "k")).body().equals(bulk(value)))
+                    .isTrue();
+            assertThat(client.send("GET", "/v2/account", "").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aBodyIsRefusedBeforeItIsReadIfItIsTooLargeOrNotTheCallers() throws IOException {
+        String rest = restOf(alice.create("Refusing"));
+        Map<Integer, ManagementClient> callers =
+                Map.of(401, new ManagementClient(alice.url(), Map.of()), 404, alice.as("bob", "bob-key"), 413, alice);
+        for (Map.Entry<Integer, ManagementClient> caller : callers.entrySet()) {
+            try (RawConnection client = new RawConnection(caller.getValue())) {
+                client.write(client.head("POST", rest, "Content-Length: 2000000000"));
+
+                assertThat(client.read().status()).isEqualTo(caller.getKey());
+                assertThat(client.isAtEnd()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void eachCallerActsAsItsOwnUser() {
+        JsonNode database = alice.create("Users");
+        String rest = restOf(database);
+        ManagementClient readOnlyKey = bearer(
+                alice.post("/v2/api-key", "{'name':'ro','read_only':true}").ok(), "api_key");
+
+        for (ManagementClient writer : List.of(alice, root, bearer(database, "rest_token"))) {
+            assertThat(result(writer.post(rest, "['SET','k','v']"))).isEqualTo("OK");
+        }
+        for (ManagementClient reader : List.of(readOnlyKey, bearer(database, "read_only_rest_token"))) {
+            assertThat(result(
+                            reader.with("Meridian-Consistency", "linearizable").get(rest + "/get/k")))
+                    .isEqualTo("v");
+            reader.post(rest, "['DEL','k']").fails(400, "NOPERM");
+        }
+        alice.as("viewer", "viewer-key").get(rest + "/get/k").fails(403, "requires the role 'admin'");
+        alice.as("bob", "bob-key").get(rest + "/get/k").fails(404, "no such database");
+        bearer(alice.create("Neighbour"), "rest_token").get(rest + "/get/k").fails(404, "no such database");
+    }
+
+    @Test
+    void theFinanceRoleReadsNoData() {
+        String team = alice.post("/v2/team", "{'team_name':'Books'}")
+                .ok()
+                .get("team_id")
+                .asText();
+        alice.post("/v2/teams/member", "{'team_id':'" + team + "','member_email':'carol','member_role':'finance'}")
+                .ok();
+        JsonNode key = alice.as("carol", "carol-key")
+                .post("/v2/api-key", "{'name':'f','team_id':'" + team + "'}")
+                .ok();
+        JsonNode database = root.create("Ledger", ",'team_id':'" + team + "'");
+
+        bearer(key, "api_key").get(restOf(database) + "/ping").fails(403, "'finance'");
+    }
+
+    @Test
+    void anOperatorOpensAConfiguredDatabaseAndAnAccountDoesNot() {
+        JsonNode configured = root.get("/v2/redis/databases").ok().get(0);
+
+        assertThat(configured.get("configured").asBoolean()).isTrue();
+        assertThat(result(root.post(restOf(configured), "['SET','k','v']"))).isEqualTo("OK");
+        alice.get(restOf(configured) + "/get/k").fails(404, "no such database");
+    }
+
+    @Test
+    void theAllowListAppliesToEveryCallerAtItsRealAddress() {
+        JsonNode database = alice.create("Fenced", ",'allowed_ips':['192.0.2.0/24']");
+        String ping = restOf(database) + "/ping";
+        ManagementClient token = bearer(database, "rest_token");
+
+        for (ManagementClient caller : List.of(alice, root, token)) {
+            assertThat(result(caller.with("X-Forwarded-For", "192.0.2.7").get(ping)))
+                    .isEqualTo("PONG");
+        }
+        for (ManagementClient caller : List.of(alice, root)) {
+            caller.with("X-Forwarded-For", "198.51.100.9").get(ping).fails(403, "your address, 198.51.100.9");
+        }
+        token.with("X-Forwarded-For", "198.51.100.9").get(ping).fails(401, "token is wrong");
+        token.with("X-Forwarded-For", "198.51.100.9").get("/v2/account").fails(401, "token is wrong");
+    }
+
+    @Test
+    void aDatabaseThatRequiresSignaturesRefusesItsTokenButNotAKey() {
+        JsonNode database = alice.create("Signed", ",'requires_signature':true");
+
+        bearer(database, "rest_token").get("/v2/account").fails(401, "only signed requests");
+        assertThat(result(alice.get(restOf(database) + "/ping"))).isEqualTo("PONG");
+    }
+
+    @Test
+    void revokingAKeyOrRotatingATokenEndsItsEventStreams() throws IOException {
+        JsonNode database = alice.create("Revoked");
+        JsonNode key = alice.post("/v2/api-key", "{'name':'short-lived'}").ok();
+        try (RawConnection byKey = new RawConnection(bearer(key, "api_key"));
+                RawConnection byToken = new RawConnection(bearer(database, "rest_token"))) {
+            for (RawConnection listener : List.of(byKey, byToken)) {
+                listener.send("GET", restOf(database) + "/psubscribe/*", "");
+                assertThat(listener.event()).isEqualTo("data: psubscribe,*,1");
+            }
+
+            alice.delete("/v2/api-key/" + key.get("api_key_id").asText()).ok();
+            assertThat(byKey.event()).startsWith("event: error");
+            assertThat(byKey.isAtEnd()).isTrue();
+            alice.get(restOf(database) + "/publish/news/still").ok();
+            assertThat(byToken.event()).isEqualTo("data: pmessage,*,news,still");
+
+            alice.post("/v2/redis/reset-password/" + idOf(database), "").ok();
+            assertThat(byToken.event()).startsWith("event: error");
+            assertThat(byToken.isAtEnd()).isTrue();
+        }
+        assertThat(result(alice.get(restOf(database) + "/ping"))).isEqualTo("PONG");
+    }
+
+    @Test
+    void aKeyThatIsRevokedWhileItsBodyArrivesRunsNothing() throws IOException {
+        String rest = restOf(alice.create("Late"));
+        JsonNode key = alice.post("/v2/api-key", "{'name':'late'}").ok();
+        try (RawConnection client = new RawConnection(bearer(key, "api_key"))) {
+            client.write(client.head("POST", rest, "Expect: 100-continue\r\nContent-Length: 6"));
+            assertThat(client.read().status()).isEqualTo(100);
+            alice.delete("/v2/api-key/" + key.get("api_key_id").asText()).ok();
+            client.write("INCR n");
+
+            assertThat(client.read().status()).isEqualTo(401);
+        }
+        assertThat(result(alice.get(rest + "/incr/n"))).isEqualTo("1");
+    }
+
+    @Test
+    void aClientThatLeavesWhileBlockedGivesUpItsPlace() throws IOException {
+        String rest = restOf(alice.create("Blocked"));
+        try (RawConnection client = new RawConnection(alice)) {
+            client.write(client.request("GET", rest + "/blpop/jobs/0", ""));
+            Await.until(
+                    "it blocks", () -> result(alice.get(rest + "/info/clients")).contains("blocked_clients:1"));
+        }
+        Await.until(
+                "it is gone", () -> result(alice.get(rest + "/info/clients")).contains("blocked_clients:0"));
+    }
+
+    @Test
+    void aTokenSeesOnlyItsDatabaseAndNoOtherSecret() {
+        JsonNode database = alice.create("Own");
+        JsonNode other = alice.create("Other");
+        ManagementClient reader = bearer(database, "read_only_rest_token");
+        ManagementClient writer = bearer(database, "rest_token");
+
+        JsonNode caller = reader.get("/v2/account").ok();
+        assertThat(caller.get("database_id").asText()).isEqualTo(idOf(database));
+        assertThat(caller.get("read_only").asBoolean()).isTrue();
+        assertThat(writer.get("/v2/account").ok().get("read_only").asBoolean()).isFalse();
+        assertThat(reader.labels()).containsExactly("Own");
+        for (String path : List.of(pathOf(database), "/v2/redis/databases?credentials=show")) {
+            String standard = database.get("rest_token").asText();
+            String readOnly = database.get("read_only_rest_token").asText();
+            assertThat(reader.get(path).body()).contains(readOnly).doesNotContain(standard, "signing_key", "alice");
+            assertThat(writer.get(path).body()).contains(standard).doesNotContain(readOnly, "signing_key", "alice");
+        }
+        for (String path : List.of("/v2/redis/database/", "/v2/redis/stats/", "/v2/redis/usage/")) {
+            reader.get(path + idOf(database)).ok();
+            reader.get(path + idOf(other)).fails(404, "no such database");
+        }
+        for (String path : List.of(
+                "/v2/api-keys",
+                "/v2/teams",
+                "/v2/auditlogs",
+                "/v2/billing/statement",
+                "/v2/redis/list-backup/" + idOf(database))) {
+            writer.get(path).fails(403, "needs an API key");
+        }
+        writer.delete(pathOf(database)).fails(403, "needs an API key");
+        writer.post("/v2/redis/reset-password/" + idOf(database), "").fails(403, "needs an API key");
+    }
+
+    @Test
+    void wrongTokensCountAsFailedLoginsButDoNotLockOutARightOne() {
+        JsonNode database = alice.create("Guessed");
+        ManagementClient right = bearer(database, "rest_token").with("X-Forwarded-For", "203.0.113.5");
+        String token = database.get("rest_token").asText();
+        ManagementClient wrong =
+                right.with("Authorization", "Bearer " + token.substring(0, token.length() - 8) + "AAAAAAAA");
+
+        wrong.get("/v2/account").fails(401, "token is wrong");
+        Await.until("the address must wait", () -> wrong.get("/v2/account").status() == 429);
+        right.get("/v2/account").ok();
+    }
+}
