@@ -33,8 +33,8 @@ import java.util.function.Consumer;
  * Serves routes over HTTP/1.1 on a port of their own.
  *
  * <p>It has its own thread, so it keeps responding while the frontends are busy. A connection handles one request at a
- * time, so request bodies take at most the connection limit times the largest body limit; a {@link Takeover} bounds its own. Responses carry {@code
- * Cache-Control: no-store} unless the handler sets that header.
+ * time, so request bodies take at most the connection limit times the largest body limit; a {@link Takeover} bounds
+ * its own. Responses carry {@code Cache-Control: no-store} unless the handler sets that header.
  */
 public final class HttpListener implements AutoCloseable {
     /** One read may contain many small pipelined requests, and each takes many times its size once it is decoded. */

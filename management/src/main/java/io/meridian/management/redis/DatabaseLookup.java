@@ -22,7 +22,7 @@ public final class DatabaseLookup {
         this.databases = databases;
     }
 
-    /** Whether a record only describes a database of the configuration files. Only operators, and its own tokens, see it. */
+    /** Whether a record only describes a database of the configuration files. No account sees those. */
     public static boolean isConfigured(DatabaseRecord record) {
         return record.getRevision() == 0;
     }
