@@ -10,10 +10,6 @@
   <name>Meridian console</name>
   <description>the web console, and the routes that serve its files</description>
 
-  <properties>
-    <console.skip>false</console.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
@@ -56,8 +52,9 @@
             <phase>prepare-package</phase>
             <configuration>
               <target>
-                <condition else="skip" property="site.mode" value="build">
-                  <equals arg1="${console.skip}" arg2="false"/>
+                <!-- In MAVEN_OPTS, -Dconsole.skip sets an empty value. -->
+                <condition else="build" property="site.mode" value="skip">
+                  <matches pattern="^=(true)?$" string="=${console.skip}"/>
                 </condition>
                 <exec executable="${project.basedir}/../build/console" outputproperty="site.output" resultproperty="site.status">
                   <arg value="optional"/>
@@ -70,11 +67,16 @@
                     </not>
                   </condition>
                 </fail>
-                <available file="${project.basedir}/target/omitted" property="site.omitted"/>
-                <echo xmlns:if="ant:if" level="warning" message="${site.output}" if:set="site.omitted"/>
+                <condition else="verbose" property="site.level" value="warning">
+                  <available file="${project.basedir}/target/omitted"/>
+                </condition>
+                <condition else=".sources" property="site.excludes" value="**">
+                  <available file="${project.basedir}/target/omitted"/>
+                </condition>
+                <echo level="${site.level}" message="${site.output}"/>
                 <delete dir="${project.build.outputDirectory}/io/meridian/console/site"/>
-                <copy xmlns:unless="ant:unless" todir="${project.build.outputDirectory}/io/meridian/console/site" unless:set="site.omitted">
-                  <fileset dir="${project.basedir}/target/site" excludes=".sources"/>
+                <copy todir="${project.build.outputDirectory}/io/meridian/console/site">
+                  <fileset dir="${project.basedir}/target/site" erroronmissingdir="false" excludes="${site.excludes}"/>
                 </copy>
               </target>
             </configuration>

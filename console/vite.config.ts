@@ -8,6 +8,8 @@ export default defineConfig({
   build: {
     outDir: "target/site",
     license: { fileName: "licenses.txt" },
+    // Libraries mark their modules with "use client", which matters only for server rendering.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
     // The CSP forbids data: URLs.
     assetsInlineLimit: 0,
     // The first versions with light-dark().
