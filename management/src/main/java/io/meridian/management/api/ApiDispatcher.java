@@ -71,11 +71,6 @@ public final class ApiDispatcher {
         Response document = Response.of(HttpResponseStatus.OK, Response.JSON, OpenApi.of(endpoints, version))
                 .withHeaders(HEADERS);
         routes.add(Route.anonymous(Route.GET, OpenApi.PATH, _ -> document.now()));
-        Response index = Response.text(
-                        HttpResponseStatus.OK,
-                        "This is Meridian's management API. " + OpenApi.PATH + " describes it.\n")
-                .withHeaders(HEADERS);
-        routes.add(Route.anonymous(Route.GET, "/", _ -> index.now()));
         for (Endpoint endpoint : endpoints) {
             for (Endpoint.Binding binding : endpoint.bindings()) {
                 Set<HttpMethod> methods =
