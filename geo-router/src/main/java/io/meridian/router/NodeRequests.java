@@ -18,6 +18,7 @@ import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.UsageRequest;
 import io.meridian.router.common.NodeContext;
+import io.meridian.router.diagnostics.NodeDiagnostics;
 import io.meridian.router.peer.NodeCalls;
 import io.meridian.router.peer.ProcessWatch;
 import io.meridian.router.peer.ReadReports;
@@ -37,6 +38,7 @@ public final class NodeRequests implements NodeCalls.Handler {
     private final NodeContext context;
     private final RouteTable routeTable;
     private final Sessions sessions;
+    private final NodeDiagnostics diagnostics;
     private final long processId;
     private final SubscriberReports subscriberReports;
     private final SubscriberLiveness subscriberLiveness;
@@ -52,12 +54,14 @@ public final class NodeRequests implements NodeCalls.Handler {
             NodeContext context,
             RouteTable routeTable,
             Sessions sessions,
+            NodeDiagnostics diagnostics,
             NodeCalls calls,
             SubscriberReports subscriberReports,
             long processId) {
         this.context = context;
         this.routeTable = routeTable;
         this.sessions = sessions;
+        this.diagnostics = diagnostics;
         this.calls = calls;
         this.processId = processId;
         this.subscriberReports = subscriberReports;
@@ -68,6 +72,7 @@ public final class NodeRequests implements NodeCalls.Handler {
 
     /** Call about once a second, from one thread. */
     void tick() {
+        diagnostics.tick();
         subscriberReports.repair();
         subscriberLiveness.check();
         readReports.send(routeTable.views());
@@ -117,6 +122,12 @@ public final class NodeRequests implements NodeCalls.Handler {
             }
             case USAGE -> inBackground(usageHandler, request.getUsage());
             case GROUP_OPERATION -> inBackground(groupOperationHandler, request.getGroupOperation());
+            case DIAGNOSTICS ->
+                diagnostics
+                        .answer(request.getDiagnostics())
+                        .thenApplyAsync(
+                                reply -> new Reply.Bulk(Bytes.of(reply.toByteArray())),
+                                context.environment()::runInBackground);
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of node request");
         };
     }

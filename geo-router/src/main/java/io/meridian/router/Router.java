@@ -17,6 +17,8 @@ import io.meridian.router.acl.UsersFromLeader;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RequestBudget;
+import io.meridian.router.diagnostics.ClusterDiagnostics;
+import io.meridian.router.diagnostics.NodeDiagnostics;
 import io.meridian.router.feed.FeedSender;
 import io.meridian.router.feed.RemoteReplicas;
 import io.meridian.router.local.BlockedClients;
@@ -76,6 +78,7 @@ public final class Router {
     private final Metering metering;
     private final NodeTraffic traffic = new NodeTraffic();
     private final NodeRequests nodeRequests;
+    private final ClusterDiagnostics diagnostics;
 
     /**
      * The request settings of this node.
@@ -170,7 +173,10 @@ public final class Router {
         this.lostNonces = new LostNonces(context, layouts);
         this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
         this.metering = new Metering(context, catalog, layouts, peers, quotas, traffic, processId);
-        this.nodeRequests = new NodeRequests(context, routeTable, sessions, peers::call, reports, reporterId);
+        Monitors monitors = new Monitors(context);
+        NodeDiagnostics local = new NodeDiagnostics(context, counters.slowLog(), monitors, sessions::of);
+        this.diagnostics = new ClusterDiagnostics(context, local, peers::call);
+        this.nodeRequests = new NodeRequests(context, routeTable, sessions, local, peers::call, reports, reporterId);
         this.parts = new NodeParts(
                 context,
                 routeTable,
@@ -185,7 +191,7 @@ public final class Router {
                 quotas,
                 traffic,
                 counters,
-                new Monitors(context),
+                monitors,
                 new TrackingContext(interests, remotes::covers, sessions::invalidate, remoteClients),
                 new PubSub(registry, reports, new SubscriberQuery(context, layouts, peers, longReads)),
                 new ScriptCache(context, peers),
@@ -282,6 +288,10 @@ public final class Router {
 
     public NodeRequests nodeRequests() {
         return nodeRequests;
+    }
+
+    public ClusterDiagnostics diagnostics() {
+        return diagnostics;
     }
 
     public Metering metering() {

@@ -59,7 +59,7 @@ final class ArchitectureTest {
             router.audit router.trace router.token router.budget router.common router.stats router.listener
             router.local router.peer router.route router.acl router.quota router.consistency router.propose
             router.tracking router.pubsub router.script router.feed router.forward router.session router.blocking
-            router
+            router.diagnostics router
 
             http
 
@@ -75,7 +75,7 @@ final class ArchitectureTest {
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster
-            management.region management.redis management.backup management.usage management
+            management.region management.redis management.backup management.usage management.diagnostics management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
             server.admin server.info server.node server.cli server.demo server

@@ -8,12 +8,17 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Redacts and shortens a command's arguments for logs and monitors. */
 public final class RedactedArgs {
     private static final Bytes SECRET = Bytes.of("(redacted)");
+
+    /** The limit on the arguments of a shortened command, as in Redis (slowlog.h). */
+    private static final int ARGS_MAX = 32;
 
     private RedactedArgs() {}
 
@@ -30,6 +35,20 @@ public final class RedactedArgs {
                         .mapToObj(i -> at(spec, line, i))
                         .toList()))
                 .orElse(line);
+    }
+
+    /** A redacted copy of a command's first arguments, each of which says how much of it is left out. */
+    public static List<Bytes> shortened(Spec command, Args line, int argBytesMax) {
+        int count = line.count() > ARGS_MAX ? ARGS_MAX - 1 : line.count();
+        List<Bytes> args = new ArrayList<>(count + 1);
+        for (int i = 0; i < count; i++) {
+            Bytes arg = at(command, line, i);
+            args.add(arg.length() > argBytesMax ? Bytes.of(truncate(arg, argBytesMax)) : arg.copy());
+        }
+        if (count < line.count()) {
+            args.add(Bytes.of("... (" + (line.count() - count) + " more arguments)"));
+        }
+        return args;
     }
 
     /** The start of an argument, followed by the number of omitted bytes. */

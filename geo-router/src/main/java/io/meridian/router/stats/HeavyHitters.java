@@ -15,28 +15,37 @@ import java.util.Map;
  * <p>When the table is full, the median is subtracted from every count and half of the keys are dropped. A heavy key
  * survives, with an underestimated total (Misra and Gries, "Finding repeated elements", 1982). Not thread-safe.
  */
-final class HeavyHitters {
-    private static final int KEYS_MAX = 4_096;
-    /** Longer keys are ignored, which bounds the table at 16 MiB. */
-    private static final int KEY_BYTES_MAX = 4_096;
-
+public final class HeavyHitters {
+    private final int keysMax;
+    private final int keyBytesMax;
     private final Map<Bytes, Long> shares = new HashMap<>();
     private long total;
     private long attributed;
 
+    /** Creates a table of at most 16 MiB. */
+    HeavyHitters() {
+        this(4_096, 4_096);
+    }
+
+    /** @param keyBytesMax longer keys are ignored */
+    public HeavyHitters(int keysMax, int keyBytesMax) {
+        this.keysMax = keysMax;
+        this.keyBytesMax = keyBytesMax;
+    }
+
     /** Adds a command's cost to the overall total. */
-    void add(long amount) {
+    public void add(long amount) {
         total += amount;
     }
 
     /** Attributes a command's cost to one of its keys. The key is copied. */
-    void add(Bytes key, long amount) {
+    public void add(Bytes key, long amount) {
         attributed += amount;
-        if (amount <= 0 || key.length() > KEY_BYTES_MAX) {
+        if (amount <= 0 || key.length() > keyBytesMax) {
             return;
         }
         if (shares.computeIfPresent(key, (_, share) -> share + amount) == null) {
-            if (shares.size() == KEYS_MAX) {
+            if (shares.size() == keysMax) {
                 evictLowerHalf();
             }
             shares.put(key.copy(), amount);
@@ -45,12 +54,12 @@ final class HeavyHitters {
 
     private void evictLowerHalf() {
         long median =
-                shares.values().stream().sorted().skip(KEYS_MAX / 2).findFirst().orElseThrow();
+                shares.values().stream().sorted().skip(keysMax / 2).findFirst().orElseThrow();
         shares.replaceAll((_, share) -> share - median);
         shares.values().removeIf(share -> share <= 0);
     }
 
-    Usage usage(int count) {
+    public Usage usage(int count) {
         List<Share> heaviest = shares.entrySet().stream()
                 .map(entry -> new Share(entry.getKey(), entry.getValue()))
                 .sorted(Comparator.comparingLong(Share::amount).reversed().thenComparing(Share::key))

@@ -22,11 +22,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's MONITOR clients, which see every command for their database, and any running {@link TrafficSample}. Safe
- * for any thread.
+ * This node's MONITOR clients and {@link Tap}s, which see every command for their database, and any running
+ * {@link TrafficSample}. Safe for any thread.
  */
 public final class Monitors {
     /** The limit on bytes queued for a monitor's event loop. With more, the monitor would fall permanently behind. */
@@ -35,11 +36,13 @@ public final class Monitors {
     /** The maximum number of argument bytes in one line. */
     private static final int SHOWN_BYTES_MAX = 64 * 1024;
 
-    private static final String SCRIPT = "lua";
+    /** Stands for the client's address in a command that a script ran. */
+    public static final String SCRIPT = "lua";
 
     private final NodeContext context;
     // By database. The lists are immutable, and never empty.
     private final Map<Integer, List<Monitor>> monitors = new ConcurrentHashMap<>();
+    private final Map<Integer, List<Tap>> taps = new ConcurrentHashMap<>();
     // The database of each client in MONITOR mode. Guarded by the monitor.
     private final IdentityHashMap<ClientState, Integer> databases = new IdentityHashMap<>();
     private final List<TrafficSample> samples = new CopyOnWriteArrayList<>();
@@ -86,7 +89,7 @@ public final class Monitors {
                     .toList();
             monitors.compute(database, (_, _) -> others.isEmpty() ? null : others);
         }
-        isAny = !monitors.isEmpty() || !samples.isEmpty();
+        updateIsAny();
     }
 
     synchronized void add(TrafficSample sample) {
@@ -96,7 +99,30 @@ public final class Monitors {
 
     synchronized void remove(TrafficSample sample) {
         samples.remove(sample);
-        isAny = !monitors.isEmpty() || !samples.isEmpty();
+        updateIsAny();
+    }
+
+    /** Passes a database's commands to a tap, until it is detached. */
+    public synchronized void attach(int database, Tap tap) {
+        taps.put(
+                database,
+                Stream.concat(tapsOf(database).stream(), Stream.of(tap)).toList());
+        isAny = true;
+    }
+
+    public synchronized void detach(int database, Tap tap) {
+        List<Tap> others =
+                tapsOf(database).stream().filter(other -> !other.equals(tap)).toList();
+        taps.compute(database, (_, _) -> others.isEmpty() ? null : others);
+        updateIsAny();
+    }
+
+    private void updateIsAny() {
+        isAny = !monitors.isEmpty() || !samples.isEmpty() || !taps.isEmpty();
+    }
+
+    private List<Tap> tapsOf(int database) {
+        return taps.getOrDefault(database, List.of());
     }
 
     /**
@@ -108,12 +134,16 @@ public final class Monitors {
         for (TrafficSample sample : samples) {
             sample.record(from, command, args);
         }
-        show(from, number, from.caller().address(), command, args);
+        if (monitors.containsKey(from.databaseId()) || taps.containsKey(from.databaseId())) {
+            show(from, number, from.caller().address(), command, args);
+        }
     }
 
     /** Whether the client's database has a monitor. */
     public boolean isMonitored(ClientState from) {
-        return isAny && monitors.containsKey(from.databaseId());
+        return isAny
+                && (monitors.containsKey(from.databaseId())
+                        || tapsOf(from.databaseId()).stream().anyMatch(Tap::needsScriptCommands));
     }
 
     private List<Monitor> of(int database) {
@@ -141,6 +171,9 @@ public final class Monitors {
     private void show(ClientState from, int number, String address, Spec command, Args args) {
         if (command.has(Flag.ADMIN)) {
             return;
+        }
+        for (Tap tap : tapsOf(from.databaseId())) {
+            tap.record(address, number, command, args);
         }
         Reply.@Nullable Status line = null;
         for (Monitor monitor : of(from.databaseId())) {

@@ -2,7 +2,6 @@
 package io.meridian.router.stats;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandDiagnostics.LatencyEvents;
 import io.meridian.engine.command.CommandDiagnostics.Sample;
 import io.meridian.engine.command.CommandDiagnostics.SlowCommand;
@@ -11,7 +10,6 @@ import io.meridian.engine.command.Spec;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.RedactedArgs;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -34,9 +32,7 @@ public final class SlowLog {
      */
     static final int COMMANDS_MAX = 10_000;
 
-    /** The limits on arguments per command and bytes per argument, as in Redis (slowlog.h). */
-    private static final int ARGS_MAX = 32;
-
+    /** The limit on bytes per argument, as in Redis (slowlog.h). */
     private static final int ARG_BYTES_MAX = 128;
 
     /** The number of one-second samples kept per event kind (latency.h). */
@@ -74,6 +70,14 @@ public final class SlowLog {
     public void slowerThanMicros(long micros) {
         slowerThanMicros = micros;
         updateTimesAll();
+    }
+
+    /** The threshold that applies to a database; negative if none of its commands is kept. */
+    public long thresholdMicros(boolean isManaged) {
+        if (isManaged) {
+            return DEFAULT_MICROS;
+        }
+        return lengthMax > 0 ? slowerThanMicros : -1;
     }
 
     /** The number of commands kept per database. At most 10,000 are kept in total. */
@@ -138,7 +142,7 @@ public final class SlowLog {
                     ++lastId,
                     epochSeconds,
                     micros,
-                    loggedArgs(command, line),
+                    RedactedArgs.shortened(command, line, ARG_BYTES_MAX),
                     client.caller().address(),
                     client.name()));
             size++;
@@ -176,26 +180,13 @@ public final class SlowLog {
         }
     }
 
-    private static List<Bytes> loggedArgs(Spec command, Args line) {
-        int count = line.count() > ARGS_MAX ? ARGS_MAX - 1 : line.count();
-        List<Bytes> args = new ArrayList<>(count + 1);
-        for (int i = 0; i < count; i++) {
-            Bytes arg = RedactedArgs.at(command, line, i);
-            args.add(arg.length() > ARG_BYTES_MAX ? Bytes.of(RedactedArgs.truncate(arg, ARG_BYTES_MAX)) : arg.copy());
-        }
-        if (count < line.count()) {
-            args.add(Bytes.of("... (" + (line.count() - count) + " more arguments)"));
-        }
-        return args;
-    }
-
     /** A database's slow commands, newest first. */
-    synchronized List<SlowCommand> commands(int database) {
+    public synchronized List<SlowCommand> commands(int database) {
         return List.copyOf(commands.getOrDefault(database, new ArrayDeque<>()));
     }
 
     /** Clears a database's slow commands. */
-    synchronized void forgetCommands(int database) {
+    public synchronized void forgetCommands(int database) {
         ArrayDeque<SlowCommand> log = commands.remove(database);
         managed.remove(database);
         size -= log == null ? 0 : log.size();
