@@ -16,7 +16,9 @@ public enum AuditAction {
     REVOKE_API_KEY(21, "Revoke API Key"),
     CREATE_BACKUP(30, "Create Backup"),
     RESTORE_BACKUP(31, "Restore Backup"),
-    DELETE_BACKUP(32, "Delete Backup");
+    DELETE_BACKUP(32, "Delete Backup"),
+    RESET_SLOW_LOG(40, "Reset Slow Log"),
+    KILL_CLIENT(41, "Kill Client");
 
     private final int number;
     private final String title;

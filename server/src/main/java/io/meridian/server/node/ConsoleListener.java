@@ -16,6 +16,7 @@ import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
+import io.meridian.management.diagnostics.DiagnosticsEndpoints;
 import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.redis.DataGrant;
 import io.meridian.management.redis.RestEndpoints;
@@ -109,6 +110,12 @@ final class ConsoleListener implements AutoCloseable {
                 .all());
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
+        endpoints.addAll(new DiagnosticsEndpoints(
+                        api.dataAccess(),
+                        serving.router().diagnostics(),
+                        serving.router().commands(),
+                        audit)
+                .all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(
