@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Option } from "../ui/fields";
+
+export type Level = "default" | "eventual" | "session" | "bounded" | "linearizable";
+
+/** The state of the consistency switch. */
+export interface LevelChoice {
+  level: Level;
+  /** The bound in milliseconds, as typed. */
+  bound: string;
+}
+
+export const LEVELS: readonly Option<Level>[] = [
+  { value: "default", label: "Default" },
+  { value: "eventual", label: "Eventual" },
+  { value: "session", label: "Session" },
+  { value: "bounded", label: "Bounded" },
+  { value: "linearizable", label: "Linearizable" },
+];
+
+export const BAD_BOUND = "Enter the bound as a whole number of milliseconds, from 1 to 99,999,999.";
+
+/** The value of `Meridian-Consistency`, or undefined if the bound is invalid. */
+export function headerOf({ level, bound }: LevelChoice, databaseLevel: string): string | undefined {
+  if (level === "bounded") {
+    return /^[1-9]\d{0,7}$/.test(bound.trim()) ? `bounded=${bound.trim()}` : undefined;
+  }
+  // Without the header, the session token that the console sends would raise `eventual` to `session`.
+  return level === "default" ? databaseLevel : level;
+}
+
+export function explain({ level }: LevelChoice, databaseLevel: string): string {
+  switch (level) {
+    case "default":
+      return `Reads use this database's level for REST requests: ${databaseLevel}.`;
+    case "eventual":
+      return "The nearest replica answers at once, and may miss recent writes.";
+    case "session":
+      return "Reads see your own writes, and never go back in time.";
+    case "bounded":
+      return "Reads see your own writes, and all others older than the bound.";
+    case "linearizable":
+      return "The leader answers with the latest state, after a majority confirms it.";
+  }
+}
