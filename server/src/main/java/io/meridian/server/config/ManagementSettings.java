@@ -230,11 +230,6 @@ public record ManagementSettings(Optional<HostPort> listen, ManagementConfig api
                 }
             }
         }
-        if (values.has(LISTEN)
-                && values.keysUnder(ACCOUNTS).isEmpty()
-                && values.keysUnder("operators").isEmpty()) {
-            warn.accept(LISTEN.name(), "lets nobody in: add an account under '" + ACCOUNTS + "', or an operator");
-        }
         if (values.find(LISTEN).isEmpty() && !values.keysUnder(ACCOUNTS).isEmpty()) {
             warn.accept(ACCOUNTS, "cannot log in at this node, because '" + LISTEN.name() + "' is not set");
         }

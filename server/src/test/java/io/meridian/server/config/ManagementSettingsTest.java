@@ -89,11 +89,19 @@ final class ManagementSettingsTest {
     }
 
     @Test
-    void aPublicConsoleWithoutTlsOrAccountsGetsWarnings() throws ConfigException {
+    void aPublicConsoleWithoutTlsGetsAWarning() throws ConfigException {
         assertThat(load("", Map.of("MERIDIAN_LISTEN_CONSOLE", "0.0.0.0:0"))
                         .warnings()
                         .toString())
-                .contains("'tls' is not enforced on listen.console", "lets nobody in");
+                .contains("'tls' is not enforced on listen.console");
+    }
+
+    @Test
+    void aConsoleNeedsNoAccountBecauseDatabaseTokensSignIn() throws ConfigException {
+        assertThat(load("", Map.of("MERIDIAN_LISTEN_CONSOLE", "127.0.0.1:0"))
+                        .warnings()
+                        .toString())
+                .doesNotContain("listen.console");
     }
 
     @Test
