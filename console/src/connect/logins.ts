@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import { MASK } from "../ui/copy";
+import type { Secrets } from "./secrets";
+import type { Target } from "./snippets";
+
+/** One way to log in to a database. Whatever the caller may not see is absent. */
+export interface Login {
+  label: string;
+  isReadOnly: boolean;
+  token?: string;
+  signingKeyId?: string;
+  signingKey?: string;
+}
+
+/** The logins of which the node has shown a secret. */
+export function loginsOf(secrets: Secrets): Login[] {
+  return [
+    {
+      label: "Standard",
+      isReadOnly: false,
+      token: secrets.rest_token,
+      signingKeyId: secrets.signing_key_id,
+      signingKey: secrets.signing_key,
+    },
+    {
+      label: "Read-only",
+      isReadOnly: true,
+      token: secrets.read_only_rest_token,
+      signingKeyId: secrets.read_only_signing_key_id,
+      signingKey: secrets.read_only_signing_key,
+    },
+  ].filter(({ token, signingKey }) => (token ?? signingKey) !== undefined);
+}
+
+/** Needs no escaping in any snippet, unlike the mask that replaces it. */
+const STAND_IN = "MaskedSecret0";
+
+export type Addresses = Pick<Target, "host" | "port" | "redisUrl" | "restUrl">;
+
+/** Renders text twice: with a login's secrets, and with masks. A missing secret becomes a placeholder in both. */
+export function render(
+  text: (target: Target) => string,
+  addresses: Addresses,
+  login: Login,
+  isSigned = false,
+): { code: string; masked: string } {
+  const withSecrets = (token = "YOUR_TOKEN", key = "YOUR_SIGNING_KEY"): string =>
+    text({
+      ...addresses,
+      token,
+      isReadOnly: login.isReadOnly,
+      signing: isSigned ? { keyId: login.signingKeyId ?? "YOUR_KEY_ID", key } : undefined,
+    });
+  return {
+    code: withSecrets(login.token, login.signingKey),
+    masked: withSecrets(login.token && STAND_IN, login.signingKey && STAND_IN).replaceAll(STAND_IN, MASK),
+  };
+}

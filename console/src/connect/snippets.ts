@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a snippet connects to, and with what. */
+export interface Target {
+  host: string;
+  port: number;
+  /** Without credentials. */
+  redisUrl: string;
+  restUrl: string;
+  token: string;
+  isReadOnly: boolean;
+  /** Present if REST requests must be signed. */
+  signing?: { keyId: string; key: string };
+}
+
+export interface Client {
+  name: string;
+  /** Where the snippet goes. */
+  place: string;
+  /** How to get the client, and run the snippet. */
+  usage: string;
+  usesRest?: boolean;
+  code: (target: Target) => string;
+}
+
+const KEY = "meridian:hello";
+
+/** One word for a POSIX shell. */
+export function shellWord(text: string): string {
+  return /^[\w%+,./:=@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** A string literal for JavaScript, Python and Java, which all accept JSON's escapes. */
+const literal = (text: string): string => JSON.stringify(text);
+
+export function urlWithToken({ redisUrl, token }: Pick<Target, "redisUrl" | "token">): string {
+  const password = encodeURIComponent(token).replaceAll("'", "%27");
+  return redisUrl.replace("://", () => `://default:${password}@`);
+}
+
+/** Leaves out the lines that are `false`. */
+const lines = (...all: (string | false)[]): string => all.filter((line) => line !== false).join("\n");
+
+function setAndGet({ isReadOnly }: Target): string {
+  return lines(!isReadOnly && `await redis.set("${KEY}", "world");`, `console.log(await redis.get("${KEY}"));`);
+}
+
+function redisCli({ host, port, redisUrl, token }: Target): string {
+  // A server name may not be an address.
+  const serverName = /^[\d.]+$|:/.test(host) ? "" : ` --sni ${shellWord(host)}`;
+  const tls = redisUrl.startsWith("rediss:") ? ` --tls${serverName}` : "";
+  return `REDISCLI_AUTH=${shellWord(token)} \\\n  redis-cli -h ${shellWord(host)} -p ${port}${tls}`;
+}
+
+function curl({ restUrl, token, isReadOnly, signing }: Target): string {
+  const paths = [...(isReadOnly ? [] : [`/set/${KEY}/world`]), `/get/${KEY}`];
+  if (signing === undefined) {
+    const header = shellWord(`Authorization: Bearer ${token}`);
+    return paths.map((path) => `curl ${shellWord(restUrl + path)} \\\n  -H ${header}`).join("\n\n");
+  }
+  return lines(
+    `key_id=${shellWord(literal(signing.keyId))}`,
+    `key=${shellWord(signing.key)}`,
+    "",
+    "signed_curl() {",
+    `  input='("@method" "@authority" "@path" "@query")'`,
+    `  input="$input;created=$(date +%s);keyid=$key_id"`,
+    `  input="$input;nonce=\\"$(openssl rand -hex 16)\\""`,
+    `  signature=$(printf '"@%s": %s\\n' method GET \\`,
+    `      authority ${shellWord(new URL(restUrl).host)} path "$1" query '?')`,
+    `  signature=$(printf '%s\\n"@signature-params": %s' "$signature" "$input" |`,
+    `    openssl dgst -sha256 -hmac "$key" -binary | openssl base64)`,
+    `  curl ${shellWord(restUrl)}"$1" \\`,
+    `    -H "Signature-Input: sig=$input" -H "Signature: sig=:$signature:"`,
+    "}",
+    "",
+    ...paths.map((path) => `signed_curl ${path}`),
+  );
+}
+
+function upstash(target: Target): string {
+  const { restUrl, token, signing } = target;
+  return lines(
+    `import { Redis } from "@upstash/redis";`,
+    signing !== undefined &&
+      lines(
+        "// Copy this file from examples/signed-requests in Meridian's repository.",
+        `import { signRequestsTo } from "./sign.js";`,
+        "",
+        "signRequestsTo(",
+        ...[restUrl, signing.keyId, signing.key].map((text) => `  ${literal(text)},`),
+        ");",
+      ),
+    "",
+    "const redis = new Redis({",
+    `  url: ${literal(restUrl)},`,
+    `  token: ${literal(signing === undefined ? token : "unused")},`,
+    "});",
+    "",
+    setAndGet(target),
+  );
+}
+
+function ioredis(target: Target): string {
+  return lines(
+    `import Redis from "ioredis";`,
+    "",
+    "const redis = new Redis(",
+    `  ${literal(urlWithToken(target))},`,
+    ");",
+    "",
+    setAndGet(target),
+    "await redis.quit();",
+  );
+}
+
+function nodeRedis(target: Target): string {
+  return lines(
+    `import { createClient } from "redis";`,
+    "",
+    "const redis = createClient({",
+    `  url: ${literal(urlWithToken(target))},`,
+    "});",
+    `redis.on("error", console.error);`,
+    "await redis.connect();",
+    "",
+    setAndGet(target),
+    "await redis.close();",
+  );
+}
+
+function redisPy(target: Target): string {
+  return lines(
+    "import redis",
+    "",
+    "client = redis.Redis.from_url(",
+    `    ${literal(urlWithToken(target))},`,
+    "    decode_responses=True,",
+    ")",
+    "",
+    !target.isReadOnly && `client.set("${KEY}", "world")`,
+    `print(client.get("${KEY}"))`,
+  );
+}
+
+function jedis(target: Target): string {
+  return lines(
+    "import java.net.URI;",
+    "import redis.clients.jedis.RedisClient;",
+    "",
+    "public class Hello {",
+    "    public static void main(String[] args) {",
+    `        URI uri = URI.create(${literal(urlWithToken(target))});`,
+    "        try (RedisClient redis = RedisClient.create(uri)) {",
+    !target.isReadOnly && `            redis.set("${KEY}", "world");`,
+    `            System.out.println(redis.get("${KEY}"));`,
+    "        }",
+    "    }",
+    "}",
+  );
+}
+
+export function dotEnv(target: Target): string {
+  return lines(
+    `UPSTASH_REDIS_REST_URL=${shellWord(target.restUrl)}`,
+    `UPSTASH_REDIS_REST_TOKEN=${shellWord(target.token)}`,
+    `REDIS_URL=${shellWord(urlWithToken(target))}`,
+  );
+}
+
+/** e2e/connect.spec.ts runs each of these, and fails if one is missing there. */
+export const CLIENTS: readonly [Client, ...Client[]] = [
+  { name: "redis-cli", place: "Terminal", usage: "Opens a prompt. Try PING.", code: redisCli },
+  { name: "curl", place: "Terminal", usage: "Each part of the path is an argument.", usesRest: true, code: curl },
+  {
+    name: "@upstash/redis",
+    place: "hello.mjs",
+    usage: "Install it with npm install @upstash/redis. It uses HTTP, so it also runs in edge functions.",
+    usesRest: true,
+    code: upstash,
+  },
+  { name: "ioredis", place: "hello.mjs", usage: "Install it with npm install ioredis.", code: ioredis },
+  { name: "node-redis", place: "hello.mjs", usage: "Install it with npm install redis.", code: nodeRedis },
+  { name: "redis-py", place: "hello.py", usage: "Install it with pip install redis.", code: redisPy },
+  { name: "Jedis", place: "Hello.java", usage: "Add redis.clients:jedis, version 8, to your build.", code: jedis },
+];

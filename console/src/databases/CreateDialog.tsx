@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useRef, useState, type ReactNode } from "react";
+import { useLocation } from "wouter";
+import { useCaller } from "../api/caller";
+import type { Database } from "../api/database";
+import { api, ApiError } from "../api/http";
+import { keepIssued, type Secrets } from "../connect/secrets";
+import { paths } from "../lib/paths";
+import { randomHex } from "../lib/randomHex";
+import { FormDialog } from "../ui/dialogs";
+import { Checkbox, Select, TextField } from "../ui/fields";
+import { messageOf, QueryView } from "../ui/states";
+import { toast } from "../ui/toast";
+import { PlanLimits } from "./Facts";
+import { nameError, planLabel, plansQuery, regionsQuery, type Placement } from "./options";
+import { RegionPicker } from "./RegionPicker";
+
+/** Returns a function that creates a database. Calling it again after an unknown outcome creates no second one. */
+function useCreate(): (body: object) => Promise<Database & Secrets> {
+  const key = useRef(randomHex());
+  return async (body) => {
+    try {
+      return await api("/redis/database", { method: "POST", body, headers: { "Idempotency-Key": key.current } });
+    } catch (error) {
+      if (error instanceof ApiError && error.isOutcomeUnknown) {
+        throw new Error(
+          `${messageOf(error)} The database may have been created. It is safe to try again with the same name: ` +
+            "if it exists, it opens with the settings of the first attempt.",
+          { cause: error },
+        );
+      }
+      if (error instanceof ApiError && error.status === 409) {
+        // The key may belong to a database that has been deleted since, and would be refused for a day.
+        key.current = randomHex();
+      }
+      throw error;
+    }
+  };
+}
+
+export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
+  const caller = useCaller();
+  const client = useQueryClient();
+  const [, navigate] = useLocation();
+  const regions = useQuery(regionsQuery);
+  const plans = useQuery(plansQuery);
+  const create = useCreate();
+  const [name, setName] = useState("");
+  const [owner, setOwner] = useState("");
+  const [chosenPlacement, setPlacement] = useState<Placement>();
+  const [planName, setPlanName] = useState<string>();
+  const [eviction, setEviction] = useState(false);
+  const [dedicated, setDedicated] = useState(false);
+
+  const nearest = regions.data?.find(({ local }) => local) ?? regions.data?.[0];
+  const placement = chosenPlacement ?? (nearest && { home: nearest.name, readRegions: [] });
+  const plan = plans.data?.find((each) => (planName ? each.name === planName : each.is_default)) ?? plans.data?.[0];
+
+  async function submit(): Promise<void> {
+    const database = await create({
+      database_name: name.trim(),
+      primary_region: placement?.home,
+      read_regions: placement?.readRegions,
+      plan: plan?.name,
+      eviction,
+      dedicated,
+      owner: owner.trim() || undefined,
+    });
+    keepIssued(database.database_id, database);
+    void client.invalidateQueries({ queryKey: ["databases"], refetchType: "none" });
+    toast(`Created ${database.database_name}`);
+    navigate(paths.database(database.database_id, "connect"));
+  }
+
+  return (
+    <FormDialog
+      title="Create a database"
+      submitLabel="Create"
+      isWide
+      isSubmitDisabled={placement === undefined || plans.data === undefined}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <div className="grid databases-pair">
+        <TextField label="Name" value={name} onChange={setName} error={nameError(name)} isRequired autoFocus />
+        {caller.operator && (
+          <TextField
+            label="Owner"
+            value={owner}
+            onChange={setOwner}
+            placeholder="The operators"
+            hint="Optional: an account, or team: and a team’s id."
+          />
+        )}
+      </div>
+      <QueryView query={regions} what="the regions">
+        {(all) => placement && <RegionPicker regions={all} value={placement} onChange={setPlacement} />}
+      </QueryView>
+      <QueryView query={plans} what="the plans">
+        {(all) =>
+          plan && (
+            <div className="field">
+              <Select
+                label="Plan"
+                options={all.map((each) => ({ value: each.name, label: planLabel(each) }))}
+                value={plan.name}
+                onChange={setPlanName}
+              />
+              <PlanLimits limits={plan.limits} />
+            </div>
+          )
+        }
+      </QueryView>
+      <div className="grid databases-pair">
+        <Checkbox
+          label="Eviction"
+          hint="When memory is full, drop the least recently used keys instead of refusing writes."
+          isSelected={eviction}
+          onChange={setEviction}
+        />
+        <Checkbox
+          label="Dedicated"
+          hint="A Raft group of its own, so that its writes never wait for another database."
+          isSelected={dedicated}
+          onChange={setDedicated}
+        />
+      </div>
+    </FormDialog>
+  );
+}

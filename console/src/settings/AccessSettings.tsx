@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ReactNode } from "react";
+import { useDatabase } from "../api/database";
+import { Checkbox, TextField } from "../ui/fields";
+import { Notice } from "../ui/states";
+import { allowListError, entriesOf } from "./allowList";
+import { SettingsCard } from "./SettingsCard";
+import { useSettingsForm } from "./useSettingsForm";
+
+function AllowListCard(): ReactNode {
+  const allowed = useDatabase().allowed_ip_ranges;
+  const form = useSettingsForm(
+    ({ allowed_ip_ranges }) => ({ list: allowed_ip_ranges.join("\n") }),
+    (_, { list }) => ({ allowed_ips: entriesOf(list) }),
+  );
+  const { list } = form.values;
+  return (
+    <SettingsCard
+      title="Allow-list"
+      description="Only clients from these addresses are served, whatever token they have."
+      form={form}
+      facts={[["Allowed addresses", allowed.join("\n") || "All"]]}
+    >
+      <TextField
+        label="Allowed addresses"
+        rows={6}
+        isMono
+        placeholder="All addresses are allowed"
+        hint="One IPv4 or IPv6 address or CIDR block per line, such as 192.0.2.7 or 10.0.0.0/8. Empty allows all."
+        value={list}
+        onChange={(list) => form.set({ list })}
+        error={allowListError(list)}
+      />
+      <Notice tone={entriesOf(list).length > 0 ? "warning" : "info"}>
+        The list also applies to this console: Data, CLI, Diagnostics and Users work only from a listed address. You can
+        always change it here. Clients that it excludes are disconnected at once.
+      </Notice>
+    </SettingsCard>
+  );
+}
+
+function SignatureCard(): ReactNode {
+  const isRequired = useDatabase().requires_signature;
+  const form = useSettingsForm(
+    ({ requires_signature }) => ({ requires_signature }),
+    (changed) => changed,
+  );
+  return (
+    <SettingsCard
+      title="Signed requests"
+      description="A signed REST request contains no secret, cannot be altered, and runs at most once."
+      form={form}
+      facts={[["Signatures", isRequired ? "Required" : "Optional"]]}
+    >
+      <Checkbox
+        label="Require signatures"
+        hint="Redis clients still use tokens. Every signed request, even a read, takes a round trip to the home region."
+        isSelected={form.values.requires_signature}
+        onChange={(requires_signature) => form.set({ requires_signature })}
+      />
+      {form.values.requires_signature && !isRequired && (
+        <Notice tone="warning">
+          REST clients that send a token are refused from then on. Connect will show the signing keys, and snippets that
+          use them.
+        </Notice>
+      )}
+    </SettingsCard>
+  );
+}
+
+export function AccessSettings(): ReactNode {
+  return (
+    <>
+      <AllowListCard />
+      <SignatureCard />
+    </>
+  );
+}
