@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useMutation } from "@tanstack/react-query";
+import { MemoryStick, Timer } from "lucide-react";
+import { useEffect, useState, type ReactNode } from "react";
+import { useCaller } from "../api/caller";
+import { useRedis } from "../api/redis";
+import type { Bytes } from "../lib/bytes";
+import { formatBytes, formatDateTime, formatDuration } from "../lib/format";
+import { Button } from "../ui/Button";
+import { ChangeError } from "../ui/states";
+import { toast } from "../ui/toast";
+import { setTtl, type KeyFacts } from "./keyCommands";
+import { TtlDialog } from "./keyDialogs";
+
+/** The last instant that a `Date` can hold. A TTL can reach beyond it. */
+const DATE_MILLIS_MAX = 8.64e15;
+
+function Countdown({ expiresAt }: { expiresAt: number }): ReactNode {
+  const [now, setNow] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  const seconds = Math.ceil((expiresAt - now) / 1000);
+  return (
+    <span role="timer" title={expiresAt <= DATE_MILLIS_MAX ? `Expires ${formatDateTime(expiresAt)}` : undefined}>
+      {seconds > 0 ? formatDuration(seconds * 1000) : "0 s"}
+    </span>
+  );
+}
+
+/** A key's memory and TTL, with the controls that change the TTL. */
+export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: () => void }): ReactNode {
+  const { name, facts, onChanged } = props;
+  const redis = useRedis();
+  const { canWriteData } = useCaller();
+  const [isSettingTtl, setSettingTtl] = useState(false);
+  const persist = useMutation({
+    mutationFn: () => setTtl(redis, name, undefined),
+    onSuccess: () => toast("TTL removed"),
+    onSettled: onChanged,
+  });
+  return (
+    <>
+      <div className="keys-facts">
+        <dl>
+          {facts.memoryBytes !== undefined && (
+            <div>
+              <dt>
+                <MemoryStick aria-hidden /> Memory
+              </dt>
+              <dd>{formatBytes(facts.memoryBytes)}</dd>
+            </div>
+          )}
+          <div>
+            <dt>
+              <Timer aria-hidden /> TTL
+            </dt>
+            <dd>
+              {facts.expiresAt === undefined ? "None" : <Countdown key={facts.expiresAt} expiresAt={facts.expiresAt} />}
+            </dd>
+          </div>
+        </dl>
+        {canWriteData && (
+          <div className="row">
+            <Button
+              size="sm"
+              onPress={() => {
+                persist.reset();
+                setSettingTtl(true);
+              }}
+            >
+              Set TTL
+            </Button>
+            {facts.expiresAt !== undefined && (
+              <Button size="sm" isPending={persist.isPending} onPress={() => persist.mutate()}>
+                Remove TTL
+              </Button>
+            )}
+          </div>
+        )}
+      </div>
+      <ChangeError error={persist.error} />
+      {isSettingTtl && <TtlDialog name={name} onChanged={onChanged} onClose={() => setSettingTtl(false)} />}
+    </>
+  );
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Argument, Redis } from "../api/redis";
+import { asNumber } from "../api/resp";
+import type { Bytes } from "../lib/bytes";
+import { typeOf, type KeyType } from "./keyTypes";
+
+export interface KeyFacts {
+  type: string;
+  /** By the browser's clock. Absent if the key does not expire. */
+  expiresAt?: number;
+  /** Absent if the caller may not run MEMORY USAGE. */
+  memoryBytes?: number;
+}
+
+/** Null if the key does not exist. */
+export async function readKey(redis: Redis, name: Bytes, signal: AbortSignal): Promise<KeyFacts | null> {
+  const commands = [
+    ["TYPE", name],
+    ["MEMORY", "USAGE", name],
+    ["PTTL", name],
+  ];
+  const [typeReply, memory, ttlReply] = await redis.readAll(commands, signal);
+  const type = typeOf(typeReply);
+  const ttlMillis = asNumber(ttlReply);
+  if (type === "none" || ttlMillis === -2) {
+    return null;
+  }
+  return {
+    type,
+    expiresAt: ttlMillis < 0 ? undefined : Date.now() + ttlMillis,
+    memoryBytes: typeof memory === "bigint" ? Number(memory) : undefined,
+  };
+}
+
+/** What a new key starts with. A type uses `field` or `score` only if its elements have one. */
+export interface FirstValue {
+  value: string;
+  field: string;
+  score: string;
+}
+
+function creation(type: KeyType, { value, field, score }: FirstValue): Argument[] {
+  switch (type) {
+    case "string":
+      return ["SET", value];
+    case "hash":
+      return ["HSET", field, value];
+    case "list":
+      return ["RPUSH", value];
+    case "set":
+      return ["SADD", value];
+    case "zset":
+      return ["ZADD", score.trim(), value];
+    case "stream":
+      return ["XADD", "*", field, value];
+    case "json":
+      return ["JSON.SET", "$", value];
+  }
+}
+
+/** ARGV holds the TTL in milliseconds or nothing, a command's name, and its arguments after the key. */
+const CREATE_SCRIPT = `
+if redis.call('EXISTS', KEYS[1]) == 1 then return 0 end
+local reply = redis.pcall(ARGV[2], KEYS[1], unpack(ARGV, 3))
+if type(reply) == 'table' and reply.err then return reply end
+if ARGV[1] ~= '' then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end
+return 1`;
+
+/** Creates a key and its TTL in one step. Throws, and changes nothing, if the name is taken. */
+export async function createKey(
+  redis: Redis,
+  name: Bytes,
+  type: KeyType,
+  first: FirstValue,
+  ttlMillis: number | undefined,
+): Promise<void> {
+  if (asNumber(await redis.write(["EVAL", CREATE_SCRIPT, 1, name, ttlMillis ?? "", ...creation(type, first)])) === 0) {
+    throw new Error("A key with this name already exists. Choose another name.");
+  }
+}
+
+/** Sets a key's TTL, or removes it. Throws if the key is gone. */
+export async function setTtl(redis: Redis, name: Bytes, ttlMillis: number | undefined): Promise<void> {
+  const change = ttlMillis === undefined ? ["PERSIST", name] : ["PEXPIRE", name, ttlMillis];
+  // PERSIST answers 0 both for a missing key and for one without a TTL.
+  const [exists] = await redis.writeAll([["EXISTS", name], change]);
+  if (asNumber(exists) === 0) {
+    throw new Error("The key does not exist any more. It has expired or was deleted.");
+  }
+}
