@@ -71,7 +71,7 @@ function stalenessText(millis: number): string {
   return millis === 0 ? "up to date" : `≤ ${formatDuration(millis)} stale`;
 }
 
-/** The server names a node, a level and a staleness only for reads. */
+/** Only a read has a level and a staleness. */
 function OriginView({ origin }: { origin: Origin }): ReactNode {
   const { servedBy, consistency, stalenessMillis, elapsedMillis } = origin;
   return (

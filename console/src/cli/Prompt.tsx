@@ -127,7 +127,14 @@ export function Prompt({ terminal, state, docs = NO_DOCS, databaseLevel, inputRe
         )}
       </div>
       <div className="cli-input">
-        {transaction ? <Badge tone="warning">MULTI · {transaction.length} queued</Badge> : <ChevronRight aria-hidden />}
+        {transaction ? (
+          <Badge tone="warning">
+            MULTI · {transaction.length}
+            <span className="wide-only">queued</span>
+          </Badge>
+        ) : (
+          <ChevronRight aria-hidden />
+        )}
         <textarea
           ref={inputRef}
           className="mono grow"

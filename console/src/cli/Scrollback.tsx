@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SquareTerminal } from "lucide-react";
 import { useEffect, useLayoutEffect, useRef, type ReactNode } from "react";
+import { useCaller } from "../api/caller";
 import { Button } from "../ui/Button";
 import { EmptyState } from "../ui/states";
 import type { Docs } from "./docs";
@@ -8,6 +9,7 @@ import type { Entry } from "./entries";
 import { EntryView } from "./EntryView";
 
 const EXAMPLES = ['SET greeting "Hello, world"', "GET greeting", "SCAN 0", "help"];
+const READ_ONLY_EXAMPLES = ["DBSIZE", "GET greeting", "help"];
 const AT_END_PIXELS = 24;
 
 interface ScrollbackProps {
@@ -19,6 +21,7 @@ interface ScrollbackProps {
 
 /** Follows new output, unless the user has scrolled up since the last command. */
 export function Scrollback({ entries, databaseId, docs, onExample }: ScrollbackProps): ReactNode {
+  const { canWriteData } = useCaller();
   const ref = useRef<HTMLDivElement>(null);
   const follows = useRef(true);
   const lastTop = useRef(0);
@@ -57,7 +60,7 @@ export function Scrollback({ entries, databaseId, docs, onExample }: ScrollbackP
         <EmptyState
           icon={SquareTerminal}
           title="Run a command"
-          action={EXAMPLES.map((text) => (
+          action={(canWriteData ? EXAMPLES : READ_ONLY_EXAMPLES).map((text) => (
             <Button key={text} size="sm" onPress={() => onExample(text)}>
               <code>{text}</code>
             </Button>

@@ -32,13 +32,13 @@ export function headerOf({ level, bound }: LevelChoice, databaseLevel: string): 
 export function explain({ level }: LevelChoice, databaseLevel: string): string {
   switch (level) {
     case "default":
-      return `Reads use this database's level for REST requests: ${databaseLevel}.`;
+      return `The database's level for REST reads: ${databaseLevel}.`;
     case "eventual":
-      return "The nearest replica answers at once, and may miss recent writes.";
+      return "This node's replica answers at once, and may miss recent writes.";
     case "session":
       return "Reads see your own writes, and never go back in time.";
     case "bounded":
-      return "Reads see your own writes, and all others older than the bound.";
+      return "Reads see your own writes, and are at most this many milliseconds behind.";
     case "linearizable":
       return "The leader answers with the latest state, after a majority confirms it.";
   }
