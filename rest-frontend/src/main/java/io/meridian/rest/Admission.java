@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 /**
  * The caller of a request that another port has authenticated.
  *
+ * @param actor see {@link io.meridian.router.common.Connection#actor}
  * @param isValid whether that port's credential still grants the access; it must not block. The session checks the
  *     database's user itself
  */
-public record Admission(Access access, ClientOrigin origin, BooleanSupplier isValid) {}
+public record Admission(Access access, ClientOrigin origin, String actor, BooleanSupplier isValid) {}

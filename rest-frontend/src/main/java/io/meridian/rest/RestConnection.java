@@ -490,6 +490,11 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return origin;
     }
 
+    @Override
+    public String actor() {
+        return admission == null ? "" : admission.actor();
+    }
+
     /** Notifies the wire that a request's commands are about to run. */
     void beforeCommands(RestRequest request) {
         wire.beforeCommands(Objects.requireNonNull(session), request.access().orElseThrow());

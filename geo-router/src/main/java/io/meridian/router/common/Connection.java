@@ -19,6 +19,11 @@ public interface Connection {
         return ClientOrigin.UNKNOWN;
     }
 
+    /** Who acts as the session's user, for the audit log; empty if the client has that user's own credential. */
+    default String actor() {
+        return "";
+    }
+
     /** Closes the connection after the pending replies are written. */
     void closeAfterReply();
 

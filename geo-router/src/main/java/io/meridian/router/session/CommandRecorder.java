@@ -12,6 +12,7 @@ import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.ClientState;
+import io.meridian.router.common.Connection;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.quota.ClientQuota;
@@ -38,6 +39,7 @@ public final class CommandRecorder {
     private final Counters counters;
     private final Monitors monitors;
     private final ClientState clientState;
+    private final Connection connection;
     // Null if the node exports no traces.
     private final @Nullable SessionTraces traces;
 
@@ -50,6 +52,7 @@ public final class CommandRecorder {
             Monitors monitors) {
         this.context = client.node();
         this.clientState = client.clientState();
+        this.connection = client.connection();
         this.quota = quota;
         this.scripts = scripts;
         this.timing = timing;
@@ -175,7 +178,7 @@ public final class CommandRecorder {
     }
 
     public SessionAudit audit() {
-        return new SessionAudit(counters.audit(), clientState);
+        return new SessionAudit(counters.audit(), clientState, connection.actor());
     }
 
     private long nowMillis() {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Writes one session's administrative commands and denials to the audit log. Confined to the event loop. */
-record SessionAudit(Audit log, ClientState clientState) {
+record SessionAudit(Audit log, ClientState clientState, String actor) {
     private static final int ARGUMENTS_MAX = 16;
     private static final int ARGUMENT_BYTES_MAX = 128;
 
@@ -75,7 +75,7 @@ record SessionAudit(Audit log, ClientState clientState) {
         String user = clientState.database().isPresent() ? clientState.user() : "";
         return new AuditEvent(
                 Kind.COMMAND,
-                user,
+                actor.isEmpty() ? user : actor + " as " + user,
                 clientState.database().orElse(""),
                 clientState.caller().address(),
                 what,

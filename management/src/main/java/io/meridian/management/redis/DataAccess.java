@@ -44,7 +44,8 @@ public final class DataAccess {
             throw ApiErrors.forbidden("the database's allow-list does not include your address, "
                     + call.request().peer().remote().getHostString() + ": add it to 'allowed_ips'");
         }
-        return new DataGrant(record, access, origin, () -> mayUse(call, id), credentials);
+        String actor = caller.token().isPresent() ? "" : caller.actor();
+        return new DataGrant(record, access, origin, actor, () -> mayUse(call, id), credentials);
     }
 
     private boolean mayUse(ApiCall call, String id) {

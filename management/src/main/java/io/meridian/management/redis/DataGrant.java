@@ -14,6 +14,7 @@ public final class DataGrant {
     private final DatabaseRecord record;
     private final Access access;
     private final ClientOrigin origin;
+    private final String actor;
     private final BooleanSupplier isCallerValid;
     private final Credentials credentials;
 
@@ -21,11 +22,13 @@ public final class DataGrant {
             DatabaseRecord record,
             Access access,
             ClientOrigin origin,
+            String actor,
             BooleanSupplier isCallerValid,
             Credentials credentials) {
         this.record = record;
         this.access = access;
         this.origin = origin;
+        this.actor = actor;
         this.isCallerValid = isCallerValid;
         this.credentials = credentials;
     }
@@ -41,6 +44,11 @@ public final class DataGrant {
 
     public ClientOrigin origin() {
         return origin;
+    }
+
+    /** The account or operator that acts as the user; empty for the user's own token. */
+    public String actor() {
+        return actor;
     }
 
     /** Whether the caller's key is still valid, and still opens the database. This ignores the database's user. */

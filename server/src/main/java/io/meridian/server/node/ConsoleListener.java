@@ -127,7 +127,7 @@ final class ConsoleListener implements AutoCloseable {
     }
 
     private Takeover serveRest(DataGrant grant, String path) {
-        return rest.serve(new Admission(grant.access(), grant.origin(), grant::isCallerValid), path);
+        return rest.serve(new Admission(grant.access(), grant.origin(), grant.actor(), grant::isCallerValid), path);
     }
 
     private HttpListener.Options options() {
