@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.rest.ParsedCommands.Form;
 import io.meridian.rest.events.EventStream;
+import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
@@ -13,9 +14,11 @@ import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Access;
+import io.meridian.router.consistency.ReadConsistency;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -309,14 +312,19 @@ final class CommandExchange {
                             wrote ? RestErrors.UNENCODABLE_APPLIED : RestErrors.UNENCODABLE);
         }
         String type = parsed.format().resp2() ? RestResponse.OCTETS : RestResponse.JSON;
-        return status.equals(HttpResponseStatus.OK)
-                ? new RestResponse(
-                        status,
-                        type,
-                        new RestRequest.Body(Bytes.of(bytes)),
-                        session.consistencyControl().tokenText(),
-                        session.consistencyControl().lastRead())
-                : RestResponse.of(status, type, bytes);
+        if (!status.equals(HttpResponseStatus.OK)) {
+            return RestResponse.of(status, type, bytes);
+        }
+        ReadConsistency served = session.consistencyControl();
+        // After a read, the header belongs to the consistency level and the staleness.
+        Optional<String> writer = served.lastRead().level().isEmpty() ? served.lastWriter() : Optional.empty();
+        return new RestResponse(
+                status,
+                type,
+                new RestRequest.Body(Bytes.of(bytes)),
+                served.tokenText(),
+                served.lastRead(),
+                writer.map(node -> Map.of(ResponseEncoder.SERVED_BY, node)).orElse(Map.of()));
     }
 
     /** Needed even if the response is dropped, because the client's next read must see the write. */

@@ -428,19 +428,22 @@ class RestServerTest {
     @Test
     void consistencyLevelIsChosenAndReportedPerRequest() {
         Answer write = http.ask("GET", "/set/a/b", "");
-        assertThat(write.headers()).doesNotContainKeys("meridian-served-by", "meridian-consistency");
+        assertThat(write.headers())
+                .containsEntry("meridian-served-by", "us/us-1")
+                .doesNotContainKey("meridian-consistency");
         Answer read = http.ask("GET", "/get/a", "");
         assertThat(read.header("meridian-served-by")).isEqualTo("us/us-1");
         assertThat(read.header("meridian-consistency")).isEqualTo("eventual");
         assertThat(read.header("meridian-staleness-ms")).isEqualTo("0");
-        assertThat(http.ask("GET", "/set/a/b", "").headers()).doesNotContainKey("meridian-served-by");
+        assertThat(http.ask("GET", "/echo/a", "").headers()).doesNotContainKey("meridian-served-by");
         for (String path : List.of("/pipeline", "/multi-exec")) {
             Answer both = http.post(path, "[[\"SET\",\"a\",\"b\"],[\"GET\",\"a\"]]");
             assertThat(both.header("meridian-served-by")).as(path).isEqualTo("us/us-1");
             assertThat(both.header("meridian-staleness-ms")).as(path).isEqualTo("0");
             assertThat(http.post(path, "[[\"SET\",\"a\",\"b\"]]").headers())
                     .as(path)
-                    .doesNotContainKey("meridian-served-by");
+                    .containsEntry("meridian-served-by", "us/us-1")
+                    .doesNotContainKey("meridian-staleness-ms");
         }
         assertThat(http.ask("GET", "/get/a", "", "Meridian-Consistency: linearizable")
                         .header("meridian-consistency"))

@@ -11,6 +11,7 @@ import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.SessionWaits;
+import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
 import io.meridian.router.route.RouteTable;
 import io.meridian.router.route.Routing;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session's read guarantees: its consistency level, and the minimum indexes set by its commands and tokens. Confined
@@ -37,6 +39,9 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     private final SessionWaits waits;
     private final MinIndexes minIndexes;
     private final LastRead last = new LastRead();
+    // The group and the leader of the last write; the group is null if there was none.
+    private @Nullable GroupRoute writtenRoute;
+    private String writtenNode = "";
     private Consistency level = Consistency.SESSION;
     // Whether the level follows the default, because the client has not chosen one.
     private boolean isDefault;
@@ -114,8 +119,21 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         return last;
     }
 
-    /** Resets the last read and the claims, which are per request. */
+    /** Records the leader that has acknowledged a write. */
+    public void wrote(GroupRoute route, String node) {
+        writtenRoute = route;
+        writtenNode = node;
+    }
+
+    /** The leader that has acknowledged the request's last write, as {@code region/node}. */
+    public Optional<String> lastWriter() {
+        return Optional.ofNullable(writtenRoute)
+                .map(route -> route.regionOf(writtenNode, context.topology()) + '/' + writtenNode);
+    }
+
+    /** Resets the last read, the last write and the claims, which are per request. */
     public void beginRequest() {
+        writtenRoute = null;
         last.reset();
         minIndexes.forgetClaims();
     }

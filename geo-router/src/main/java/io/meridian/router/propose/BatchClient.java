@@ -26,8 +26,8 @@ public interface BatchClient {
     /** Records a command's run time. */
     void recordTime(Spec command, long nanos, boolean isSample, Supplier<Args> line);
 
-    /** Records that a command was applied. */
-    void acknowledged(GroupRoute from, long incarnation, long index, boolean isRead);
+    /** Records that a command was applied, and which node has answered it. */
+    void acknowledged(GroupRoute from, String node, long incarnation, long index, boolean isRead);
 
     /** Records that a command has failed for good. */
     void abandoned(boolean isRead);

@@ -414,7 +414,7 @@ public final class ProposalBuffer {
             if (batch.hasRead(i, reply)) {
                 client.recordPiggybackedRead(reply, route, batch.sentTo, index, batch.batch.writes() > 0);
             }
-            client.acknowledged(route, incarnation, index, batch.isRead(i));
+            client.acknowledged(route, batch.sentTo, incarnation, index, batch.isRead(i));
             client.answer(batch.commands.get(i), reply, batch.sinks.get(i));
         }
         resendIfDrained();

@@ -231,7 +231,10 @@ public final class Writes implements BatchClient {
     }
 
     @Override
-    public void acknowledged(GroupRoute from, long incarnation, long index, boolean isRead) {
+    public void acknowledged(GroupRoute from, String node, long incarnation, long index, boolean isRead) {
+        if (!isRead) {
+            consistency.wrote(from, node);
+        }
         order.acknowledged(isRead);
         consistency.minIndexes().raise(from, incarnation, index);
         backpressure.releaseIfAllAnswered();

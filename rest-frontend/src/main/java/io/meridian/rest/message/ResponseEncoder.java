@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseEncoder {
     public static final AsciiString SYNC_TOKEN = AsciiString.cached("upstash-sync-token");
+    public static final String SERVED_BY = "meridian-served-by";
 
     private static final byte[] CONTINUE = ascii("HTTP/1.1 100 Continue\r\n\r\n");
     private static final String EXPOSED =
@@ -180,7 +181,7 @@ public final class ResponseEncoder {
         if (read == null || read.level().isEmpty()) {
             return;
         }
-        head.put("meridian-served-by", read.region(), read.node());
+        head.put(SERVED_BY, read.region(), read.node());
         head.put("meridian-consistency", read.level());
         if (read.stalenessMillis() != Long.MAX_VALUE) {
             head.put("meridian-staleness-ms", Long.toString(read.stalenessMillis()));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentType empty for a response without a body
  * @param syncToken empty unless this is a successful response to commands
  * @param read how the last read was served; null if the request read nothing
- * @param headers set by a route, with names in lower case; they replace the default headers of the same name
+ * @param headers its own, with names in lower case; they replace the default headers of the same name
  */
 public record RestResponse(
         HttpResponseStatus status,
@@ -54,8 +54,10 @@ public record RestResponse(
                 headers);
     }
 
-    /** This response with other headers of its own, whose names are in lower case. */
-    public RestResponse withHeaders(Map<String, String> own) {
+    /** This response with further headers, whose names are in lower case. */
+    public RestResponse withHeaders(Map<String, String> more) {
+        Map<String, String> own = new LinkedHashMap<>(headers);
+        own.putAll(more);
         return new RestResponse(status, contentType, body, syncToken, read, own);
     }
 
