@@ -275,6 +275,7 @@ class OpenApiTest {
         assertThat(values.keySet())
                 .containsExactlyInAnyOrder(
                         RestFormat.ENCODING.toString(),
+                        RestFormat.REQUEST_ENCODING.toString(),
                         RestFormat.RESPONSE_FORMAT.toString(),
                         ResponseEncoder.SYNC_TOKEN.toString(),
                         IdempotencyKey.NAME.toString(),
@@ -289,6 +290,7 @@ class OpenApiTest {
                 }
                 String none = name + ": none-of-these";
                 boolean isStrict = name.equals(RestFormat.RESPONSE_FORMAT.toString())
+                        || name.equals(RestFormat.REQUEST_ENCODING.toString())
                         || name.equals(RequestSettings.CONSISTENCY.toString());
                 assertThat(http.ask("GET", "/get/k", "", none).status()).isEqualTo(isStrict ? 400 : 200);
             });

@@ -58,7 +58,8 @@ public interface EventFeed {
             case "subscribe", "psubscribe", "ssubscribe" ->
                 Optional.of(new PushMessageFeed(
                         Args.of(List.of(Bytes.of(kind.toUpperCase(Locale.ROOT)), name(path, slash + 1))), isBase64));
-            case "stream" -> Optional.of(StreamEntryFeed.of(name(path, slash + 1), request, connection, session));
+            case "stream" ->
+                Optional.of(StreamEntryFeed.of(name(path, slash + 1), request, isBase64, connection, session));
             default -> Optional.empty();
         };
     }

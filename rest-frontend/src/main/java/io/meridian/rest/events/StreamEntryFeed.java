@@ -41,6 +41,7 @@ final class StreamEntryFeed implements EventFeed {
     private final FeedContext connection;
     private final RouterSession session;
     private final Bytes key;
+    private final boolean isBase64;
     private final boolean isFromNow;
     // The client's position: the id of the last entry sent, or the id to start after.
     private Bytes lastId;
@@ -49,16 +50,18 @@ final class StreamEntryFeed implements EventFeed {
     // single entry.
     private boolean isOneAtATime;
 
-    private StreamEntryFeed(FeedContext connection, RouterSession session, Bytes key, String from) {
+    private StreamEntryFeed(FeedContext connection, RouterSession session, Bytes key, String from, boolean isBase64) {
         this.connection = connection;
         this.session = session;
         this.key = key;
+        this.isBase64 = isBase64;
         this.isFromNow = from.equals(NEW);
         this.lastId = isFromNow ? LAST : Bytes.of(from);
     }
 
     /** Starts after the client's Last-Event-ID, otherwise after the "from" parameter, otherwise with new entries. */
-    static StreamEntryFeed of(Bytes key, RestRequest request, FeedContext connection, RouterSession session)
+    static StreamEntryFeed of(
+            Bytes key, RestRequest request, boolean isBase64, FeedContext connection, RouterSession session)
             throws RestException {
         String from = request.headers().get("last-event-id", "");
         if (from.isEmpty()) {
@@ -69,7 +72,7 @@ final class StreamEntryFeed implements EventFeed {
         if (!from.equals(NEW) && !ID.matcher(from).matches()) {
             throw RestException.badRequest(RestErrors.INVALID_ENTRY_ID);
         }
-        return new StreamEntryFeed(connection, session, key, from);
+        return new StreamEntryFeed(connection, session, key, from, isBase64);
     }
 
     /**
@@ -183,7 +186,7 @@ final class StreamEntryFeed implements EventFeed {
             events.writeBytes(error(tooLong.line()));
         } else {
             write("data: ", events);
-            events.writeBytes(connection.json().bare(bounded));
+            events.writeBytes(connection.json().bare(bounded, isBase64));
             write("\n\n", events);
         }
     }

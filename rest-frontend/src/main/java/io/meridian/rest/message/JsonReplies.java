@@ -43,9 +43,9 @@ public final class JsonReplies {
     }
 
     /** Encodes only the reply's value, without the enclosing object. */
-    public byte[] bare(Reply reply) {
+    public byte[] bare(Reply reply, boolean base64) {
         try {
-            value(reply, false);
+            value(reply, base64);
             return out.toArray();
         } finally {
             clear();

@@ -50,7 +50,7 @@ class JsonRepliesTest {
     @Test
     void eachByteIsEncodedTheSameAtEveryPosition() {
         for (int b = 0; b < 256; b++) {
-            String alone = text(new JsonReplies().bare(new Reply.Bulk(Bytes.of(new byte[] {(byte) b}))));
+            String alone = text(new JsonReplies().bare(new Reply.Bulk(Bytes.of(new byte[] {(byte) b})), false));
             for (int at = 0; at < 19; at++) {
                 byte[] bytes = Bytes.of("a".repeat(19)).toArray();
                 bytes[at] = (byte) b;
@@ -60,7 +60,7 @@ class JsonRepliesTest {
                                 + "a".repeat(18 - at)
                                 + '"')
                         .toArray();
-                assertThat(new JsonReplies().bare(new Reply.Bulk(Bytes.of(bytes))))
+                assertThat(new JsonReplies().bare(new Reply.Bulk(Bytes.of(bytes)), false))
                         .isEqualTo(expected);
             }
         }
