@@ -7,12 +7,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.router.common.RequestBudget;
+import io.meridian.server.node.StartException;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.ManagementClient;
 import io.meridian.server.testing.RunningCluster;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +125,83 @@ final class RestMountIT {
             assertThat(listener.event()).isEqualTo("data: " + base64("subscribe", "\0\u00ff/", "1"));
             client.send("POST", rest, base64("PUBLISH", "\0\u00ff/", BINARY));
             assertThat(listener.event()).isEqualTo("data: " + base64("message", "\0\u00ff/", BINARY));
+        }
+        try (RawConnection client = new RawConnection(exact(alice))) {
+            assertThat(client.send("POST", rest, base64("XADD", "log", "1-0", "field", BINARY))
+                            .headers())
+                    .containsEntry("meridian-served-by", "us/us-1");
+            client.send("GET", rest + "/stream/log?from=0", "");
+            assertThat(client.event()).isEqualTo("id: 1-0 data: " + base64("field", BINARY));
+        }
+    }
+
+    @Test
+    void theAuditLogNamesTheAccountBehindACommand() {
+        alice.get(restOf(alice.create("Audited")) + "/flushall").ok();
+
+        assertThat(root.get("/v2/cluster/audit?kind=command").ok().findValuesAsText("who"))
+                .contains("account alice as default");
+    }
+
+    @Test
+    @Tag("long")
+    void oneAccountsEventStreamsLeaveRoomForOthers() throws IOException {
+        ManagementClient bob = alice.as("bob", "bob-key");
+        String rest = restOf(bob.create("Crowded"));
+        List<RawConnection> listeners = new ArrayList<>();
+        try {
+            for (int i = 0; i < 64; i++) {
+                listeners.add(new RawConnection(bob));
+                assertThat(listeners
+                                .getLast()
+                                .send("GET", rest + "/subscribe/news", "")
+                                .status())
+                        .isEqualTo(200);
+            }
+            bob.get(rest + "/ping").fails(429, "64 requests in flight");
+            bob.get("/v2/account").ok();
+            root.get(rest + "/ping").ok();
+        } finally {
+            for (RawConnection listener : listeners) {
+                listener.close();
+            }
+        }
+        Await.until("the streams have ended", () -> bob.get(rest + "/ping").status() == 200);
+    }
+
+    @Test
+    @Tag("long")
+    void aBodyWaitsForTheNodesRequestBudget() throws IOException {
+        String rest = restOf(alice.create("Waiting"));
+        RequestBudget budget = cluster.node("us-1").router().requestBudget();
+        RequestBudget.Share everything = budget.share(() -> {});
+        assertThat(everything.request(Long.MAX_VALUE / 2)).isTrue();
+        try (RawConnection client = new RawConnection(alice)) {
+            try {
+                client.write(client.request("POST", rest + "/append/k", "x".repeat(40_000)));
+                Await.until("the body waits", everything::blocksOthers);
+                assertThat(result(alice.get(rest + "/exists/k"))).isEqualTo("0");
+            } finally {
+                everything.release();
+            }
+            assertThat(client.read().body()).isEqualTo("{\"result\":40000}");
+        }
+        Await.until("the budget is released", () -> budget.heldBytes() == 0);
+    }
+
+    @Test
+    @Tag("long")
+    void aStoppingNodeEndsItsEventStreamsWithAReason() throws IOException, StartException {
+        String rest = restOf(alice.create("Stopped"));
+        try (RawConnection listener = new RawConnection(alice)) {
+            listener.send("GET", rest + "/subscribe/news", "");
+            assertThat(listener.event()).isEqualTo("data: subscribe,news,1");
+            cluster.stop("us-1");
+
+            assertThat(listener.event()).contains("this node is stopping");
+        } finally {
+            cluster.ensureRunning("us-1");
+            cluster.awaitServing();
         }
     }
 
