@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from "node:events";
+import { createServer, request as forward } from "node:http";
+import type { AddressInfo } from "node:net";
 import { canKillNodes, demoNodes, killNode, startNode } from "./demo";
 import { OPERATOR_TOKEN, expect, origin, test } from "./fixtures";
 
@@ -21,6 +24,36 @@ test("the first view transfers less than 300 kB", async ({ page }) => {
   console.log(`The first view transfers ${total} bytes in ${sizes.length} files.`);
   expect(total).toBeGreaterThan(FIRST_VIEW_BYTES_MAX / 10);
   expect(total).toBeLessThan(FIRST_VIEW_BYTES_MAX);
+});
+
+test("the console works below a proxy's sub-path", async ({ context }) => {
+  const outside: string[] = [];
+  const proxy = createServer((request, response) => {
+    const { method, headers, url = "" } = request;
+    if (!url.startsWith("/meridian/")) {
+      outside.push(url);
+      response.writeHead(404).end();
+      return;
+    }
+    const upstream = forward(origin() + url.slice("/meridian".length), { method, headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+    );
+    request.pipe(upstream.on("error", () => response.destroy()));
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  // Not the fixture's page, which allows only the demo's origin.
+  const page = await context.newPage();
+
+  try {
+    await page.goto(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/meridian/#token=${OPERATOR_TOKEN}`);
+    await expect(page.getByRole("heading", { name: "Databases", exact: true })).toBeVisible();
+    await expect(page.getByRole("link", { name: /^default/ })).toBeVisible();
+    expect(outside).toEqual([]);
+  } finally {
+    await page.close();
+    proxy.closeAllConnections();
+    proxy.close();
+  }
 });
 
 test("the licence notices name the bundled libraries", async ({ request }) => {
