@@ -132,6 +132,11 @@ final class ClusterApiIT {
     void allRoutesAnswerWithoutTheMetadataGroupAndNameTheSilentNode() {
         cluster.kill("eu-1");
 
+        // The console signs in with this request, which would be marked if it had tried to reach the metadata group.
+        ManagementClient.Answer signIn = viewer.get("/v2/account");
+        assertThat(signIn.ok().get("operator").asBoolean()).isTrue();
+        assertThat(signIn.headers().firstValue("Meridian-Stale")).isEmpty();
+
         JsonNode silent = viewer.get(STATUS).ok().at("/regions/1/nodes/0");
         assertThat(silent.get("name").asText()).isEqualTo("eu-1");
         assertThat(silent.get("responds").asBoolean()).isFalse();

@@ -67,7 +67,7 @@ public final class AccountEndpoints {
 
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.named("getCaller", "Describes the caller.", Permission.VIEW_ACCOUNT)
+                Endpoint.named("getCaller", "Describes the caller.", Permission.VIEW_CALLER)
                         .at(HttpMethod.GET, "/v2/account")
                         .allowsDatabaseTokens()
                         .returns(Caller.class, this::describe),

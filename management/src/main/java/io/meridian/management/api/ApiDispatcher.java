@@ -111,7 +111,7 @@ public final class ApiDispatcher {
             if (presumed.isReadOnly() || presumed.token().isPresent()) {
                 requirePermission(presumed, endpoint);
             }
-            boolean isCurrent = sync(endpoint);
+            boolean isCurrent = sync(endpoint, presumed);
             Principal caller = logins.confirm(attempt, request);
             requirePermission(caller, endpoint);
             call = new ApiCall(request, caller, () -> logins.recheck(attempt, caller), isCurrent, store, trail);
@@ -152,8 +152,9 @@ public final class ApiDispatcher {
         return Response.of(plain.status(), Response.JSON, body.toString()).withHeaders(HEADERS);
     }
 
-    private boolean sync(Endpoint endpoint) {
-        if (endpoint.permission() == Permission.VIEW_CLUSTER) {
+    private boolean sync(Endpoint endpoint, Principal presumed) {
+        if (endpoint.permission() == Permission.VIEW_CLUSTER
+                || (endpoint.permission() == Permission.VIEW_CALLER && presumed.isOperator())) {
             // Operators come from the configuration, and need these answers most while the metadata group is down.
             return true;
         }

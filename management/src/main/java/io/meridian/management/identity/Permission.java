@@ -3,6 +3,8 @@ package io.meridian.management.identity;
 
 /** What an endpoint requires of its caller. */
 public enum Permission {
+    /** Who the caller is. Every caller has it. */
+    VIEW_CALLER,
     /** The nodes, groups and their health. Only operators have it. */
     VIEW_CLUSTER,
     VIEW_DATABASES,
