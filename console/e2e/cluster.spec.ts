@@ -50,10 +50,9 @@ test("the audit logs show an account's change as text", async ({ page, database 
 });
 
 test("a change of placement is followed until it has ended @long", async ({ page, database }) => {
-  await database.run("SETRANGE", "large", 8_000_000, "x");
   await open(page, "/cluster/moves", OPERATOR_TOKEN);
-  await api("PATCH", `/redis/database/${database.id}`, { primary_region: "eu-west" });
-  await page.reload();
+  // A group has to be added and elect a leader first, so the change lasts for several polls.
+  await api("PATCH", `/redis/database/${database.id}`, { primary_region: "eu-west", dedicated: true }, OPERATOR_TOKEN);
   await expect(rowOf(page, database.name)).toContainText(/Home: us-east.*Home: eu-west/);
   await screenshots(page, "cluster-moves");
   await expect(rowOf(page, database.name)).toBeHidden();

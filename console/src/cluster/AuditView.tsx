@@ -52,7 +52,7 @@ function Lines({ lines, source }: { lines: AuditLine[]; source: Source }): React
     <Table label={TEXTS[source].title}>
       <thead>
         <tr>
-          <th>Time</th>
+          <th className="wide-only">Time</th>
           <th>Action</th>
           <th>Result</th>
           <th>Who</th>
@@ -63,10 +63,11 @@ function Lines({ lines, source }: { lines: AuditLine[]; source: Source }): React
       <tbody>
         {lines.map((line, index) => (
           <tr key={index}>
-            <td className="cluster-audit-time muted">{formatDateTime(line.time_millis)}</td>
+            <td className="cluster-audit-time muted wide-only">{formatDateTime(line.time_millis)}</td>
             <td className="cluster-audit-action wrap">
               <bdi>{line.what}</bdi> {line.more > 0 && <Badge>{formatCount(line.more)} more</Badge>}
               {line.database && <p className="muted small">in {line.database}</p>}
+              <p className="cluster-narrow-only muted small">{formatDateTime(line.time_millis)}</p>
             </td>
             <td>
               <Badge tone={RESULT_TONES[line.result] ?? "warning"}>{line.result}</Badge>
@@ -101,17 +102,18 @@ function Log({ source }: { source: Source }): ReactNode {
   return (
     <>
       <MissingNodes nodes={query.data?.missing_nodes ?? []}>Their lines are missing.</MissingNodes>
-      <Card title={TEXTS[source].title} description={TEXTS[source].description} actions={refresh} isFlush>
+      <Card title={TEXTS[source].title} description={TEXTS[source].description} isFlush>
         <div className="cluster-toolbar row">
           <TextField
             label="Filter lines"
             isLabelHidden
             type="search"
-            placeholder="Filter by action, user, address or result"
+            placeholder="Filter by action, user or address"
             value={filter}
             onChange={setFilter}
           />
           {source === "nodes" && <Segmented label="Kind" options={KINDS} value={kind} onChange={setKind} />}
+          {refresh}
         </div>
         <QueryView query={query} what="the audit log">
           {(log) =>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useQuery } from "@tanstack/react-query";
 import { CircleX, HeartPulse, Info, RefreshCw, TriangleAlert, Wrench } from "lucide-react";
-import type { ReactNode } from "react";
+import { Fragment, type ReactNode } from "react";
 import { Link } from "wouter";
 import { api } from "../api/http";
 import { formatTime, plural } from "../lib/format";
@@ -18,6 +18,30 @@ const SEVERITY_LOOKS: Record<Finding["severity"], Look> = {
   note: { label: "Note", tone: "info", icon: Info },
 };
 
+/** One problem, after all the groups and nodes that have it. */
+function Problem({ findings }: { findings: Finding[] }): ReactNode {
+  const places = findings.filter(({ group, node }) => group || node);
+  const [first] = findings;
+  return (
+    <li className="wrap">
+      {places.map(({ group, node }, index) => (
+        <Fragment key={index}>
+          {group && <Link href={groupRoute(group)}>{group}</Link>}
+          {group && node && " on "}
+          {node && <strong>{node}</strong>}
+          {index === places.length - 1 ? ": " : ", "}
+        </Fragment>
+      ))}
+      {first?.problem}
+      {first?.key && (
+        <>
+          : <bdi className="mono">{first.key}</bdi>
+        </>
+      )}
+    </li>
+  );
+}
+
 function DiagnosisItem({ diagnosis }: { diagnosis: Diagnosis }): ReactNode {
   return (
     <article className="cluster-diagnosis" aria-label={diagnosis.check}>
@@ -26,19 +50,8 @@ function DiagnosisItem({ diagnosis }: { diagnosis: Diagnosis }): ReactNode {
         <StateBadge look={SEVERITY_LOOKS[diagnosis.severity]} />
       </div>
       <ul>
-        {diagnosis.findings.map(({ group, node, problem, key }, index) => (
-          <li key={index} className="wrap">
-            {group && <Link href={groupRoute(group)}>{group}</Link>}
-            {group && node && " on "}
-            {node && <strong>{node}</strong>}
-            {(group || node) && ": "}
-            {problem}
-            {key && (
-              <>
-                : <bdi className="mono">{key}</bdi>
-              </>
-            )}
-          </li>
+        {[...diagnosis.byProblem].map(([id, findings]) => (
+          <Problem key={id} findings={findings} />
         ))}
       </ul>
       <div className="cluster-remedy">

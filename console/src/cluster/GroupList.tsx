@@ -10,6 +10,15 @@ import type { Group } from "./status";
 
 const UNFILTERED_MAX = 6;
 
+/** Scrolls a link into view within its list. Unlike `scrollIntoView`, it leaves the page where it is. */
+function reveal(link: HTMLAnchorElement | null): void {
+  const list = link?.parentElement;
+  if (link && list) {
+    const least = link.offsetTop + link.offsetHeight - list.clientHeight;
+    list.scrollTop = Math.min(link.offsetTop, Math.max(list.scrollTop, least));
+  }
+}
+
 /** Selects the group that the picture and the table show. */
 export function GroupList({ groups, selected }: { groups: Group[]; selected: Group }): ReactNode {
   const [filter, setFilter] = useState("");
@@ -33,7 +42,12 @@ export function GroupList({ groups, selected }: { groups: Group[]; selected: Gro
     <Card title="Groups" actions={search} isFlush>
       <nav className="cluster-groups" aria-label="Groups">
         {shown.map((group) => (
-          <Link key={group.id} href={groupRoute(group.id)} aria-current={group === selected ? "true" : undefined}>
+          <Link
+            key={group.id}
+            href={groupRoute(group.id)}
+            ref={group === selected ? reveal : undefined}
+            aria-current={group === selected ? "true" : undefined}
+          >
             <span className="grow">
               <span className="cluster-group-name truncate">{group.id}</span>
               <span className="cluster-group-leader muted small">

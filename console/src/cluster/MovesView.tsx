@@ -114,7 +114,7 @@ function Placements({ placements, total }: { placements: PendingPlacement[]; tot
         </thead>
         <tbody>
           {placements.map((placement) => (
-            <tr key={placement.database_id}>
+            <tr key={placement.database_id} className="cluster-placement">
               <th scope="row">
                 <Link href={paths.database(placement.database_id, "settings")}>{placement.label}</Link>
                 <p className="muted small">{placement.database}</p>

@@ -62,7 +62,7 @@ export function Legend(): ReactNode {
           <path className="track" d="M2 12H22" />
           <path className="flow" d="M2 12H22" />
         </svg>
-        Replication, with the region’s staleness
+        Replication and staleness
       </li>
     </ul>
   );

@@ -13,16 +13,15 @@ import { Picture } from "./Picture";
 import { RecentChanges } from "./RecentChanges";
 import { ReplicaTable } from "./ReplicaTable";
 import { GROUP_LOOKS, StateBadge } from "./states";
-import { termOf, voterCount, type Group } from "./status";
+import { voterCount, type Group } from "./status";
 import { Alerts, Summary } from "./Summary";
 import { POLL_MILLIS, useHistory } from "./useHistory";
 
 const LIVE_MILLIS_MAX = 3 * POLL_MILLIS;
 
 function describe(group: Group): string {
-  const term = termOf(group);
   const leader = group.leader === undefined ? "No leader" : `Led by ${group.leader}`;
-  return `${leader}${term === undefined ? "" : ` in term ${term}`} · ${group.healthy_voters} of ${voterCount(group)} voters healthy`;
+  return `${leader} · ${group.healthy_voters} of ${voterCount(group)} voters healthy`;
 }
 
 function GroupCard({ history, group, hasFailed }: { history: History; group: Group; hasFailed: boolean }): ReactNode {

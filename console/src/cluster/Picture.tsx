@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useCallback, useState, type ReactNode } from "react";
 import { plural } from "../lib/format";
-import { frameOf, hasLineLabels, layOut, lineBetween, nodePoints, shortNames } from "./geometry";
+import { frameOf, hasLineLabels, layOut, lineBetween, linkWithin, nodePoints, shortNames } from "./geometry";
 import type { Disc, Layout, Line, Point } from "./geometry";
 import { NodeMark } from "./NodeMark";
 import { summarize, type RegionSummary } from "./regions";
@@ -42,7 +42,7 @@ function ReplicationLine({ line, summary }: { line: Line; summary: RegionSummary
 function LineLabel({ line, summary }: { line: Line; summary: RegionSummary }): ReactNode {
   return (
     <g className={`cluster-pill tone-${summary.tone}`} transform={at(line.middle)}>
-      <rect x={-38} y={-12} width={76} height={24} rx={12} />
+      <rect x={-42} y={-12} width={84} height={24} rx={12} />
       <text>{summary.staleness}</text>
     </g>
   );
@@ -81,9 +81,7 @@ function RegionDisc({ region, group, summary, disc, layout }: RegionProps): Reac
       {leader &&
         nodes
           .filter(({ node, replica }) => replica && node.responds && node !== leader.node)
-          .map(({ node, point }) => (
-            <line key={node.name} x1={leader.point.x} y1={leader.point.y} x2={point.x} y2={point.y} />
-          ))}
+          .map(({ node, point }) => <path key={node.name} d={linkWithin(disc, leader.point, point, nodes.length)} />)}
       {nodes.map(({ node, replica, trouble, point, label }) => (
         <g key={node.name} transform={at(point)}>
           <title>
@@ -149,9 +147,12 @@ function Drawing({ regions, group, width }: { regions: Region[]; group: Group; w
         ))}
       </defs>
       {layout.ring && <Globe ring={layout.ring} />}
-      {lines.map(({ name, ...props }) => (
-        <ReplicationLine key={name} {...props} />
-      ))}
+      {/* Lines that share a stretch are drawn with the healthy ones on top. */}
+      {lines
+        .toSorted((a, b) => Number(a.summary.tone === "accent") - Number(b.summary.tone === "accent"))
+        .map(({ name, ...props }) => (
+          <ReplicationLine key={name} {...props} />
+        ))}
       {placed.map((props) => (
         <RegionDisc key={props.region.name} {...props} group={group} layout={layout} />
       ))}

@@ -32,9 +32,9 @@ export function Summary({ status }: { status: ClusterStatus }): ReactNode {
         detail={silent.length === 0 ? `In ${plural(status.regions.length, "region")}` : `Silent: ${some(silent)}`}
       />
       <Stat
-        label="Groups with a leader"
+        label="Leaders elected"
         value={`${led.length} of ${status.groups.length}`}
-        detail={`${healthy.length} healthy${degraded.length === 0 ? "" : `, ${degraded.length} degraded`}`}
+        detail={`${plural(healthy.length, "group")} healthy${degraded.length === 0 ? "" : `, ${degraded.length} degraded`}`}
       />
       <Stat
         label="Worst staleness"

@@ -12,9 +12,15 @@ const finding = (node: string, remedy: string): Finding => ({
   key: "",
 });
 
-test("findings with one remedy are shown together", () => {
-  const diagnoses = diagnosesOf([finding("a", "Start it."), finding("b", "Wait."), finding("c", "Start it.")]);
-  expect(diagnoses.map(({ findings }) => findings.map(({ node }) => node))).toEqual([["a", "c"], ["b"]]);
+test("findings are grouped by their remedy, and then by their problem", () => {
+  const diagnoses = diagnosesOf([
+    finding("a", "Start it."),
+    finding("b", "Wait."),
+    finding("c", "Start it."),
+    { ...finding("d", "Start it."), problem: "it is starting" },
+  ]);
+  const nodes = diagnoses.map(({ byProblem }) => [...byProblem.values()].map((same) => same.map(({ node }) => node)));
+  expect(nodes).toEqual([[["a", "c"], ["d"]], [["b"]]]);
 });
 
 test("an apostrophe is not taken for the start of a command", () => {

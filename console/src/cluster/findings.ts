@@ -19,7 +19,8 @@ export interface DoctorReport {
 /** Findings that have the same remedy, so that it is shown once. */
 export interface Diagnosis extends Pick<Finding, "severity" | "check" | "remedy"> {
   id: string;
-  findings: Finding[];
+  /** Those that differ only in their group and node are together. */
+  byProblem: Map<string, Finding[]>;
 }
 
 /** Keeps the order of the findings, which is worst first. */
@@ -28,8 +29,9 @@ export function diagnosesOf(findings: readonly Finding[]): Diagnosis[] {
   for (const finding of findings) {
     const { severity, check, remedy } = finding;
     const id = `${severity} ${check} ${remedy}`;
-    const diagnosis = diagnoses.get(id) ?? { id, severity, check, remedy, findings: [] };
-    diagnosis.findings.push(finding);
+    const diagnosis: Diagnosis = diagnoses.get(id) ?? { id, severity, check, remedy, byProblem: new Map() };
+    const problem = `${finding.problem} ${finding.key}`;
+    diagnosis.byProblem.set(problem, [...(diagnosis.byProblem.get(problem) ?? []), finding]);
     diagnoses.set(id, diagnosis);
   }
   return [...diagnoses.values()];

@@ -38,6 +38,7 @@ const GAP = 36;
 /** The same for a line that has a label. */
 const LABELLED_GAP = 96;
 const LABELLED_REGIONS_MAX = 4;
+const STRAIGHT_LINK_NODES_MAX = 6;
 
 const distance = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
 
@@ -78,7 +79,9 @@ export function hasLineLabels(layout: Layout): boolean {
 function onRing(regions: number, width: number, radius: number): Pick<Layout, "discs" | "ring"> | undefined {
   const gap = regions <= LABELLED_REGIONS_MAX ? LABELLED_GAP : GAP;
   const room = Math.min(RING_WIDTH_MAX, width - 2 * (MARGIN + (regions === 1 ? 0 : radius)));
-  for (let height = RING_HEIGHT_MIN; height <= RING_HEIGHT_MAX; height += 10) {
+  // A single region lies inside the ring, and so does its caption.
+  const heightMin = regions === 1 ? 2 * (radius + CAPTION_HEIGHT) + GAP : RING_HEIGHT_MIN;
+  for (let height = heightMin; height <= RING_HEIGHT_MAX; height += 10) {
     const ring = { x: Math.min(room / 2, height), y: height / 2 };
     const discs = around(regions, ring).map((at) => discAt(at, radius, at.y > -1));
     if (discs.every((a, index) => discs.slice(0, index).every((b) => areApart(a, b, radius, gap)))) {
@@ -90,12 +93,12 @@ function onRing(regions: number, width: number, radius: number): Pick<Layout, "d
 
 /** The origin is the middle of the ring, or the top of the space between the columns. */
 export function layOut(regions: number, nodesMax: number, width: number): Layout {
-  const wanted = regions === 1 ? 96 : nodesMax <= 4 ? 62 : nodesMax <= 7 ? 72 : 84;
+  const wanted = regions === 1 ? 96 : nodesMax <= 4 ? 66 : nodesMax <= 7 ? 72 : 84;
   const onOneRing = onRing(regions, width, wanted);
   const radius = onOneRing ? wanted : Math.min(wanted, (width - GAP) / 4 - MARGIN / 2);
   // The largest nodes that fit side by side along the disc's edge, with room between them.
   const half = Math.sin(Math.PI / Math.max(nodesMax, 2));
-  const nodeRadius = Math.min(regions === 1 ? 20 : 15, ((radius - 10) * half - 2) / (1 + half));
+  const nodeRadius = Math.min(regions === 1 ? 20 : 17, ((radius - 10) * half - 2) / (1 + half));
   if (onOneRing) {
     return { ...onOneRing, width, radius, nodeRadius };
   }
@@ -123,6 +126,11 @@ export function nodePoints(layout: Layout, disc: Disc, nodes: number): Point[] {
 }
 
 const text = (...points: Point[]): string => points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join(" ");
+
+/** The path between two nodes of a region. Among many nodes it bends inwards, to pass the neighbours. */
+export function linkWithin(disc: Disc, from: Point, to: Point, nodes: number): string {
+  return nodes <= STRAIGHT_LINK_NODES_MAX ? `M${text(from)}L${text(to)}` : `M${text(from)}Q${text(disc, to)}`;
+}
 
 /** On a ring the line bends towards the middle; between columns it follows the space that separates them. */
 export function lineBetween(layout: Layout, from: Disc, to: Disc): Line {

@@ -54,13 +54,13 @@ test("a leader is replaced across a time without one", () => {
     "us-1 stopped responding",
     "Group us/0 has no leader",
     "us-1 responds again",
-    "us-2 replaced us-1 as leader of us/0 in term 7",
+    "us-2 replaced us-1 as leader of us/0",
   ]);
 });
 
 test("a leader that returns replaces nobody", () => {
   expect(texts(watch(statusOf("us-1"), statusOf(undefined), statusOf("us-1"))).at(-1)).toBe(
-    "us-1 became leader of us/0 in term 7",
+    "us-1 became leader of us/0",
   );
 });
 

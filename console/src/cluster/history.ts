@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Tone } from "../ui/layout";
-import { nodesOf, replicaOn, termOf, type ClusterNode, type ClusterStatus, type Group, type Replica } from "./status";
+import { nodesOf, replicaOn, type ClusterNode, type ClusterStatus, type Group, type Replica } from "./status";
 
 export const EVENTS_MAX = 100;
 
@@ -57,11 +57,9 @@ function groupChange(before: Group | undefined, group: Group, lastLeader?: strin
   if (group.leader === undefined) {
     return { tone: "danger", text: `Group ${group.id} has no leader` };
   }
-  const term = termOf(group);
-  const suffix = `leader of ${group.id}${term === undefined ? "" : ` in term ${term}`}`;
   return lastLeader === undefined || lastLeader === group.leader
-    ? { tone: "success", text: `${group.leader} became ${suffix}` }
-    : { tone: "accent", text: `${group.leader} replaced ${lastLeader} as ${suffix}` };
+    ? { tone: "success", text: `${group.leader} became leader of ${group.id}` }
+    : { tone: "accent", text: `${group.leader} replaced ${lastLeader} as leader of ${group.id}` };
 }
 
 /** Causes come before their effects: nodes before groups. */

@@ -62,11 +62,6 @@ export function voterCount(group: Group): number {
   return group.replicas.filter((replica) => replica.role !== "learner").length;
 }
 
-/** The leader's term, if the leader responds. */
-export function termOf(group: Group): number | undefined {
-  return group.replicas.find((replica) => replica.role === "leader")?.term;
-}
-
 /** The one with the oldest data, among those whose staleness is known. */
 export function stalest<T extends Replica>(replicas: readonly T[]): (T & { staleness_millis: number }) | undefined {
   return replicas
