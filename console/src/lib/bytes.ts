@@ -33,7 +33,8 @@ export function toLossyText(bytes: Bytes): string {
 export function toLatin1(bytes: Bytes): string {
   let text = "";
   for (let i = 0; i < bytes.length; i += CHUNK_BYTES) {
-    text += String.fromCharCode(...bytes.subarray(i, i + CHUNK_BYTES));
+    // Spreading a typed array goes through its iterator, which is several times slower.
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(i, i + CHUNK_BYTES));
   }
   return text;
 }
