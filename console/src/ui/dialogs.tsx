@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
-import { useState, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { Dialog as AriaDialog, Form, Heading, Modal, ModalOverlay } from "react-aria-components";
 import { Button } from "./Button";
 import { TextField } from "./fields";
@@ -13,8 +13,26 @@ interface DialogProps {
   children?: ReactNode;
 }
 
+/**
+ * React Aria restores the focus in the next frame. After a close that no input event caused, such as a finished request,
+ * the page can still be inert then, and the focus is lost.
+ */
+function useFocusRestoration(): void {
+  const [opener] = useState(() => document.activeElement);
+  useEffect(() => {
+    const restore = (): void => {
+      if (document.activeElement === document.body && opener instanceof HTMLElement) {
+        opener.focus({ preventScroll: true });
+      }
+    };
+    // A microtask runs after the other clean-ups, of which one makes the page interactive again.
+    return () => queueMicrotask(restore);
+  }, [opener]);
+}
+
 /** Open for as long as it is rendered. A click outside does not close it, so that no input is lost by accident. */
 export function Dialog({ title, onClose, isWide, children }: DialogProps): ReactNode {
+  useFocusRestoration();
   return (
     <ModalOverlay className="backdrop" isOpen onOpenChange={onClose}>
       <Modal className={isWide ? "card dialog wide" : "card dialog"}>
