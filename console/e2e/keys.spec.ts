@@ -7,6 +7,7 @@ type Database = Awaited<ReturnType<typeof createDatabase>>;
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const row = (page: Page, name: string) => page.getByRole("treeitem", { name, exact: true });
 const list = (page: Page) => page.getByRole("region", { name: "Key list" });
+const summary = (page: Page) => list(page).getByRole("status").last();
 const detail = (page: Page) => page.getByRole("region", { name: "Selected key" });
 const title = (page: Page) => detail(page).getByRole("heading", { level: 2 }).first();
 const dialog = (page: Page) => page.getByRole("dialog");
@@ -43,14 +44,14 @@ test("the tree is browsed by keyboard, and filtered by pattern, type and branch"
   for (const key of ["End", "Delete", "Tab", "Tab", "Enter"]) {
     await page.keyboard.press(key);
   }
-  await expect(list(page).getByRole("status")).toHaveText("5 keys");
+  await expect(summary(page)).toHaveText("5 keys");
   expect(await database.run("EXISTS", "motd")).toBe(0);
   await expect(page.getByRole("tree")).toBeFocused();
   for (const key of ["ArrowLeft", "Tab", "Enter"]) {
     await page.keyboard.press(key);
   }
   await expect(page.getByLabel("Filter keys")).toHaveValue("user:*");
-  await expect(list(page).getByRole("status")).toHaveText("3 matches in 5 keys");
+  await expect(summary(page)).toHaveText("3 matches in 5 keys");
 
   await button(page, "Show as a list").click();
   await page.getByLabel("Filter by type").selectOption("string");
@@ -96,6 +97,7 @@ test("a TTL is set and removed, and a key that has expired or vanished says so",
   };
   await setTtl("10", "minutes");
   await expect(page.getByRole("timer")).toHaveText(/^9 min/);
+  await expect(button(page, "Set TTL")).toBeFocused();
   await button(page, "Remove TTL").click();
   await expect(page.getByRole("timer")).toBeHidden();
   expect(await database.run("TTL", "session")).toBe(-1);
@@ -150,7 +152,7 @@ test("deleting a branch takes the keys that are not loaded, and no others", asyn
   await setAll(database, "ab:1", "a*");
   await open(page, dataOf(database));
   await expect(button(page, "Scan more")).toBeVisible();
-  await expect(list(page).getByRole("status")).toContainText("of 13,002 keys");
+  await expect(summary(page)).toContainText("of 13,002 keys");
 
   // The second UNLINK is applied, but its reply is lost.
   let unlinks = 0;
@@ -161,7 +163,8 @@ test("deleting a branch takes the keys that are not loaded, and no others", asyn
     }
     return route.continue();
   });
-  await page.getByRole("tree").press("Delete");
+  await page.getByRole("treeitem", { name: /^a\*:, / }).hover();
+  await button(page, "Delete this branch").click();
   await page.getByLabel("Type “delete” to confirm").fill("delete");
   await page.keyboard.press("Enter");
   await expect(dialog(page).getByRole("alert")).toContainText(
@@ -188,7 +191,8 @@ test("a million keys leave the page responsive @long", async ({ page, database }
   test.setTimeout(1_200_000);
   const count = Number(process.env.KEYS ?? 1_000_000);
   await fill(database, count, (i) => (i % 2 === 0 ? `user:${i}` : `order:${i % 1000}:${i}`));
-  await setAll(database, `long:${"x".repeat(1 << 20)}`, "deep:".repeat(10_000));
+  // Names of up to 32 KiB, which is the limit.
+  await fill(database, 100, (i) => (i % 2 === 0 ? `long:${"x".repeat(32_000)}${i}` : "deep:".repeat(64 * i)));
   await open(page, dataOf(database));
   await expect(button(page, "Scan all")).toBeVisible();
   const tasks = await page.evaluateHandle(() => {
@@ -199,7 +203,7 @@ test("a million keys leave the page responsive @long", async ({ page, database }
     return millis;
   });
   const scanAll = async () => {
-    await expect(list(page).getByRole("status").last()).toHaveAttribute("aria-busy", "false", { timeout: 600_000 });
+    await expect(summary(page)).toHaveAttribute("aria-busy", "false", { timeout: 600_000 });
     if (await button(page, "Scan all").isVisible()) {
       await button(page, "Scan all").click();
       await expect(page.getByRole("button", { name: /^(Stop|Scan all)$/ })).toHaveCount(0, { timeout: 600_000 });
@@ -208,7 +212,7 @@ test("a million keys leave the page responsive @long", async ({ page, database }
 
   await page.getByRole("treeitem", { name: /^user:, / }).click();
   await scanAll();
-  await expect(list(page)).toContainText(count > 200_000 ? "The list is full" : (count + 2).toLocaleString("en-US"));
+  await expect(list(page)).toContainText(count > 200_000 ? "The list is full" : (count + 100).toLocaleString("en-US"));
   await button(page, "Show as a list").click();
   await page.getByRole("tree").press("End");
   await page.keyboard.press("Enter");
@@ -218,7 +222,11 @@ test("a million keys leave the page responsive @long", async ({ page, database }
   await page.getByLabel("Filter keys").fill("long:*");
   await expect(list(page)).toContainText(/match(es)? in/);
   await scanAll();
-  await page.getByRole("treeitem", { name: /^long:x/ }).click();
+  await page
+    .getByRole("treeitem", { name: /^long:x/ })
+    .first()
+    .click();
+  await expect(title(page)).toHaveText(/^long:x+…$/);
   await expect(button(page, "Set TTL")).toBeVisible();
 
   const longest = Math.round(Math.max(0, ...(await tasks.jsonValue())));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
 import { MemoryStick, Timer } from "lucide-react";
-import { useEffect, useState, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useRedis } from "../api/redis";
 import type { Bytes } from "../lib/bytes";
@@ -35,9 +35,16 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
   const redis = useRedis();
   const { canWriteData } = useCaller();
   const [isSettingTtl, setSettingTtl] = useState(false);
+  const buttons = useRef<HTMLDivElement>(null);
   const persist = useMutation({
     mutationFn: () => setTtl(redis, name, undefined),
-    onSuccess: () => toast("TTL removed"),
+    onSuccess: () => {
+      toast("TTL removed");
+      // The pressed button is about to disappear.
+      if (buttons.current?.contains(document.activeElement)) {
+        buttons.current.querySelector("button")?.focus();
+      }
+    },
     onSettled: onChanged,
   });
   return (
@@ -62,7 +69,7 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
           </div>
         </dl>
         {canWriteData && (
-          <div className="row">
+          <div className="row" ref={buttons}>
             <Button
               size="sm"
               onPress={() => {

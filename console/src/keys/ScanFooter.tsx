@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ReactNode } from "react";
+import { useRef, type ReactNode } from "react";
 import { formatCount, plural } from "../lib/format";
 import { Button } from "../ui/Button";
 import { messageOf, Notice } from "../ui/states";
@@ -18,8 +18,15 @@ export function ScanFooter({ scan, state, total }: ScanFooterProps): ReactNode {
   const { status, keys, examined } = state;
   const isFiltered = scan.filter.glob !== undefined || scan.filter.type !== undefined;
   const percent = total === undefined ? undefined : percentScanned(isFiltered ? examined : keys.length, total);
+  const footer = useRef<HTMLDivElement>(null);
   const isScanning = status === "scanning";
   const canContinue = status === "paused" || status === "failed";
+
+  function scanAll(): void {
+    // The pressed button disappears, and the other one becomes "Stop".
+    footer.current?.querySelector("button")?.focus();
+    void scan.run(TO_THE_END);
+  }
 
   function summary(): string {
     const found = isFiltered ? plural(keys.length, "match", "matches") : plural(keys.length, "key");
@@ -35,7 +42,7 @@ export function ScanFooter({ scan, state, total }: ScanFooterProps): ReactNode {
   }
 
   return (
-    <div className="keys-footer">
+    <div className="keys-footer" ref={footer}>
       {status === "full" && <Notice>The list is full. Narrow the filter to find the other keys.</Notice>}
       {status === "failed" && keys.length > 0 && (
         <Notice tone="danger">The scan was interrupted. {messageOf(state.error)}</Notice>
@@ -54,7 +61,7 @@ export function ScanFooter({ scan, state, total }: ScanFooterProps): ReactNode {
           </Button>
         )}
         {canContinue && (
-          <Button size="sm" onPress={() => void scan.run(TO_THE_END)}>
+          <Button size="sm" onPress={scanAll}>
             Scan all
           </Button>
         )}

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useMemo, useState } from "react";
+import { useMemo } from "react";
 import { useLocation } from "wouter";
 import { useDatabase } from "../api/database";
 import { fromBase64, fromLatin1, toLatin1 } from "../lib/bytes";
 import { paths } from "../lib/paths";
 import type { Name } from "./keyList";
-
-/** Browsers limit addresses, so a key with a longer name is opened without one. */
-const ADDRESSED_BYTES_MAX = 64 << 10;
 
 interface Selection {
   selected?: Name;
@@ -29,17 +26,14 @@ function nameIn(rest: string): Name | undefined {
 export function useSelectedKey(): Selection {
   const id = useDatabase().database_id;
   const [location, navigate] = useLocation();
-  const [unaddressed, setUnaddressed] = useState<Name>();
   const tab = paths.database(id, "data");
   const rest = location.startsWith(`${tab}/`) ? location.slice(tab.length + 1) : "";
-  const addressed = useMemo(() => nameIn(rest), [rest]);
+  const selected = useMemo(() => nameIn(rest), [rest]);
   return {
-    selected: rest === "" ? unaddressed : addressed,
-    isMalformed: rest !== "" && addressed === undefined,
+    selected,
+    isMalformed: rest !== "" && selected === undefined,
     select: (name, options) => {
-      const hasAddress = name !== undefined && name.length <= ADDRESSED_BYTES_MAX;
-      const address = hasAddress ? paths.key(id, fromLatin1(name)) : tab;
-      setUnaddressed(hasAddress ? undefined : name);
+      const address = name === undefined ? tab : paths.key(id, fromLatin1(name));
       if (address !== location) {
         navigate(address, options);
       }
