@@ -1,6 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
+import { Flame, Radio, ScrollText, Timer, Users } from "lucide-react";
 import type { ReactNode } from "react";
+import { Redirect, useLocation } from "wouter";
+import { useDatabase } from "../api/database";
+import { paths } from "../lib/paths";
+import { NavTabs } from "../ui/layout";
+import { Clients } from "./Clients";
+import "./diagnostics.css";
+import { HotKeys } from "./HotKeys";
+import { Monitor } from "./Monitor";
+import { PubSub } from "./PubSub";
+import { SlowLog } from "./SlowLog";
+
+const VIEWS = [
+  { name: "slowlog", label: "Slow log", icon: Timer, component: SlowLog },
+  { name: "monitor", label: "Monitor", icon: ScrollText, component: Monitor },
+  { name: "clients", label: "Clients", icon: Users, component: Clients },
+  { name: "hotkeys", label: "Hot keys", icon: Flame, component: HotKeys },
+  { name: "pubsub", label: "Pub/sub", icon: Radio, component: PubSub },
+];
 
 export default function DiagnosticsView(): ReactNode {
-  return null;
+  const base = paths.database(useDatabase().database_id, "diagnostics");
+  const [location] = useLocation();
+  const tabs = VIEWS.map((view) => ({ ...view, href: `${base}/${view.name}` }));
+  const current = tabs.find(({ href }) => href === location);
+  if (current === undefined) {
+    return <Redirect to={`${base}/slowlog`} replace />;
+  }
+  return (
+    <div className="stack">
+      <NavTabs label="Diagnostics" variant="pills" tabs={tabs} />
+      <current.component key={current.href} />
+    </div>
+  );
 }

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useMutation } from "@tanstack/react-query";
+import { Flame, Play } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { Link } from "wouter";
+import { useDatabase } from "../api/database";
+import { api } from "../api/http";
+import { fromBase64 } from "../lib/bytes";
+import { formatCompact, formatCount, formatTime, plural } from "../lib/format";
+import { paths } from "../lib/paths";
+import { Button } from "../ui/Button";
+import { BytesText } from "../ui/BytesText";
+import { Segmented } from "../ui/fields";
+import { Badge, Card, Table } from "../ui/layout";
+import { EmptyState, ErrorState, Loading } from "../ui/states";
+import { Forbidden, MissingNodes } from "./parts";
+import { isForbidden, useRoute, type HotKey, type HotKeySample } from "./routes";
+
+const DURATIONS = ["1", "3", "10"].map((value) => ({ value, label: `${value} s` }));
+
+const percent = new Intl.NumberFormat("en-US", { style: "percent", maximumFractionDigits: 1 });
+
+function KeyName({ hot }: { hot: HotKey }): ReactNode {
+  const id = useDatabase().database_id;
+  const key = fromBase64(hot.key);
+  // The data browser shows only the numbered database 0.
+  return hot.db === 0 ? (
+    <Link href={paths.key(id, key)}>
+      <BytesText bytes={key} />
+    </Link>
+  ) : (
+    <>
+      <Badge>db {hot.db}</Badge> <BytesText bytes={key} />
+    </>
+  );
+}
+
+function describeNodes({ nodes, commands }: HotKey): string {
+  const busiest = nodes.reduce((a, b) => (b.commands > a.commands ? b : a));
+  return nodes.length === 1
+    ? busiest.node
+    : `${busiest.node} (${percent.format(busiest.commands / commands)}) +${nodes.length - 1}`;
+}
+
+function Keys({ sample }: { sample: HotKeySample }): ReactNode {
+  const hottest = sample.keys[0];
+  if (hottest === undefined) {
+    return (
+      <EmptyState icon={Flame} title="No key was used">
+        Sample again while your application is running.
+      </EmptyState>
+    );
+  }
+  return (
+    <Table label="Hot keys">
+      <thead>
+        <tr>
+          <th>Key</th>
+          <th className="number wide-only">Commands</th>
+          <th className="number">Per second</th>
+          <th className="number wide-only">Share</th>
+          <th className="wide-only">Nodes</th>
+        </tr>
+      </thead>
+      <tbody className="diagnostics-rows">
+        {sample.keys.map((hot) => (
+          <tr key={`${hot.db} ${hot.key}`}>
+            <th scope="row" className="diagnostics-fill">
+              <div className="truncate">
+                <KeyName hot={hot} />
+              </div>
+              <div className="diagnostics-bar" aria-hidden>
+                <div style={{ width: `${(100 * hot.commands) / hottest.commands}%` }} />
+              </div>
+            </th>
+            <td className="number wide-only">{formatCount(hot.commands)}</td>
+            <td className="number">{formatCompact(hot.commands / sample.seconds)}</td>
+            <td className="number wide-only">{percent.format(hot.commands / sample.commands)}</td>
+            <td
+              className="mono muted wide-only"
+              title={hot.nodes.map(({ node, commands }) => `${node}: ${formatCount(commands)}`).join("\n")}
+            >
+              {describeNodes(hot)}
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </Table>
+  );
+}
+
+export function HotKeys(): ReactNode {
+  const path = useRoute("hotkeys");
+  const [seconds, setSeconds] = useState("3");
+  const sample = useMutation({ mutationFn: () => api<HotKeySample>(path, { query: { seconds } }) });
+  const { data, error } = sample;
+
+  function result(): ReactNode {
+    if (sample.isPending) {
+      return <Loading label={`Counting commands on all nodes for ${seconds} s`} />;
+    }
+    if (isForbidden(error)) {
+      return <Forbidden error={error} />;
+    }
+    if (error) {
+      return <ErrorState title="Cannot take a sample" error={error} onRetry={() => sample.mutate()} />;
+    }
+    return data ? (
+      <Keys sample={data} />
+    ) : (
+      <EmptyState icon={Flame} title="Find the busiest keys">
+        Take a sample while your application is running. For a few seconds, each node counts the commands that name each
+        key.
+      </EmptyState>
+    );
+  }
+
+  return (
+    <>
+      <MissingNodes nodes={data?.missing_nodes} what="commands" />
+      <Card
+        title="Hot keys"
+        description={
+          data
+            ? `${plural(data.commands, "command")} in ${data.seconds} s on ${plural(data.nodes.length, "node")}, at ${formatTime(sample.submittedAt)}.`
+            : "The keys that the most commands use, on all nodes."
+        }
+        isFlush
+        actions={
+          <>
+            <Segmented
+              label="Duration"
+              options={DURATIONS}
+              value={seconds}
+              onChange={setSeconds}
+              isDisabled={sample.isPending}
+            />
+            <Button variant="primary" icon={Play} isPending={sample.isPending} onPress={() => sample.mutate()}>
+              Sample
+            </Button>
+          </>
+        }
+      >
+        {result()}
+      </Card>
+    </>
+  );
+}
