@@ -56,7 +56,8 @@ export async function open(page: Page, path: string, token = API_KEY) {
 
 /** Fails on any serious or critical finding of axe. */
 export async function expectAccessible(page: Page) {
-  const { violations } = await new AxeBuilder({ page }).setLegacyMode().analyze();
+  // React Aria announces a pending button by reference, and keeps that for seconds after its dialog has closed.
+  const { violations } = await new AxeBuilder({ page }).exclude("[data-live-announcer]").setLegacyMode().analyze();
   const serious = violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
     .map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.html} ${node.failureSummary}`).join("\n")}`);
