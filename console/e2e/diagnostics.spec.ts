@@ -5,8 +5,6 @@ import { api, createDatabase, expect, HTML, open, screenshots, test as base } fr
 
 type Database = Awaited<ReturnType<typeof createDatabase>>;
 
-const SLOW_SCRIPT = "local s = string.rep('x', 4000000) for i = 1, 10 do redis.sha1hex(s) end";
-
 /** The database's address is that of eu-west-1, while us-east-1 serves the console. */
 const test = base.extend({
   // eslint-disable-next-line no-empty-pattern -- Playwright requires the pattern.
@@ -30,15 +28,24 @@ async function connectAs(database: Database, name: string) {
 }
 
 test("finds a slow command of another node, and resets the log", async ({ page, database }) => {
-  await database.run("EVAL", SLOW_SCRIPT, 0, "<b>slow</b>");
+  await database.run("MSET", "<b>slow</b>", "ab".repeat(2000), "other key", "abc".repeat(1300));
+  const client = await connectAs(database, "reports");
+  await expect
+    .poll(async () => {
+      client.write('LCS <b>slow</b> "other key" LEN\r\n');
+      await once(client, "data");
+      return JSON.stringify(await api("GET", `/redis/database/${database.id}/slowlog`));
+    })
+    .toContain(btoa("LCS"));
+  client.destroy();
   await open(page, `/databases/${database.id}/diagnostics`);
 
-  const row = page.getByRole("row").filter({ hasText: "<b>slow</b>" });
-  await expect(row).toContainText("eu-west-1");
+  const row = page.getByRole("row").filter({ hasText: "LCS <b>slow</b>" }).first();
+  await expect(row).toContainText("eu-west-1reports");
   await expect(page.getByText("ran for 10 ms or longer")).toBeVisible();
   await screenshots(page, "diagnostics-slowlog");
   await row.getByRole("button").click();
-  await expect(page.getByRole("dialog")).toContainText(`EVAL "${SLOW_SCRIPT}" 0`);
+  await expect(page.getByRole("dialog")).toContainText('LCS <b>slow</b> "other key" LEN');
   await page.keyboard.press("Escape");
 
   await page.getByRole("button", { name: "Reset" }).click();

@@ -5,7 +5,7 @@ import { useState, type ReactNode } from "react";
 import { useRedis, type Redis } from "../api/redis";
 import { asArray, asBytes, asNumber, asPairs } from "../api/resp";
 import { fromEscaped, fromLatin1, toEscaped, toLatin1, type Bytes } from "../lib/bytes";
-import { formatCount, plural } from "../lib/format";
+import { formatCount, formatTime, plural } from "../lib/format";
 import { useDebounced } from "../lib/useDebounced";
 import { IconButton } from "../ui/Button";
 import { BytesText } from "../ui/BytesText";
@@ -60,7 +60,10 @@ export function Channels({ canSubscribe, onSubscribe }: ChannelsProps): ReactNod
   return (
     <Card
       title="Active channels"
-      description={data && `${plural(data.total, "channel")} and ${plural(data.patterns, "pattern")} on all nodes.`}
+      description={
+        data &&
+        `${plural(data.total, "channel")} and ${plural(data.patterns, "pattern")} at ${formatTime(query.dataUpdatedAt || Date.now())}.`
+      }
       isFlush
       actions={
         <IconButton

@@ -29,7 +29,7 @@ export default function DiagnosticsView(): ReactNode {
     return <Redirect to={`${base}/slowlog`} replace />;
   }
   return (
-    <div className="stack">
+    <div className="stack diagnostics">
       <NavTabs label="Diagnostics" variant="pills" tabs={tabs} />
       <current.component key={current.href} />
     </div>

@@ -68,8 +68,8 @@ export function Monitor(): ReactNode {
       <MissingNodes nodes={live?.missing_nodes} what="commands" />
       {dropped > 0 && (
         <Notice tone="warning">
-          Missed {plural(dropped, "command")} that came faster than the monitor could pass on. They ran normally. Hot
-          keys counts every command.
+          The monitor could not keep up, and has left out {plural(dropped, "command")}. The database ran them as usual.
+          To see where the load comes from, sample the hot keys.
         </Notice>
       )}
       <Card

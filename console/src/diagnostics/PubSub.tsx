@@ -28,9 +28,16 @@ function Publish(): ReactNode {
     mutationFn: async () => asNumber(await redis.write(["PUBLISH", fromEscaped(channel), message])),
   });
   return (
-    <Card title="Publish">
+    <Card
+      title="Publish"
+      actions={
+        <span className="muted small" role="status">
+          {publish.data !== undefined && `Sent to ${plural(publish.data, "subscriber")}.`}
+        </span>
+      }
+    >
       <Form
-        className="stack"
+        className="row diagnostics-publish"
         onSubmit={(event) => {
           event.preventDefault();
           if (!publish.isPending) {
@@ -39,17 +46,12 @@ function Publish(): ReactNode {
         }}
       >
         <TextField label="Channel" isMono value={channel} onChange={setChannel} />
-        <TextField label="Message" isMono rows={2} value={message} onChange={setMessage} />
-        <ChangeError error={publish.error} />
-        <div className="row">
-          <Button type="submit" icon={Send} isPending={publish.isPending} isDisabled={channel === ""}>
-            Publish
-          </Button>
-          <span className="muted small" role="status">
-            {publish.data !== undefined && `Sent to ${plural(publish.data, "subscriber")}.`}
-          </span>
-        </div>
+        <TextField label="Message" isMono rows={1} value={message} onChange={setMessage} />
+        <Button type="submit" icon={Send} isPending={publish.isPending} isDisabled={channel === ""}>
+          Publish
+        </Button>
       </Form>
+      <ChangeError error={publish.error} />
     </Card>
   );
 }
@@ -69,28 +71,30 @@ export function PubSub(): ReactNode {
 
   return (
     <div className="diagnostics-pubsub">
-      <Subscriptions
-        subscriptions={subscriptions}
-        onAdd={add}
-        onRemove={(removed) => setSubscriptions(subscriptions.filter((each) => each !== removed))}
-        onMessages={log.add}
-        onConfirmed={() => void queries.invalidateQueries({ queryKey: channelsKey(databaseId) })}
-      />
-      <Card title="Messages" description="Newest first, with the time at which they arrived here." isFlush>
-        <LogTable log={log} columns={COLUMNS}>
-          <EmptyState icon={Radio} title={isSubscribed ? "Waiting for messages" : "No subscriptions"}>
-            {isSubscribed
-              ? "Messages are not stored, so only those published from now on appear, and none while this tab is hidden."
-              : "Subscribe to a channel, or to the pattern * for all messages."}
-          </EmptyState>
-        </LogTable>
-      </Card>
       <div className="stack">
-        {canWriteData && <Publish />}
+        <Subscriptions
+          subscriptions={subscriptions}
+          onAdd={add}
+          onRemove={(removed) => setSubscriptions(subscriptions.filter((each) => each !== removed))}
+          onMessages={log.add}
+          onConfirmed={() => void queries.invalidateQueries({ queryKey: channelsKey(databaseId) })}
+        />
         <Channels
           canSubscribe={(name) => canAdd({ command: "subscribe", name })}
           onSubscribe={(name) => add({ command: "subscribe", name })}
         />
+      </div>
+      <div className="stack">
+        {canWriteData && <Publish />}
+        <Card title="Messages" description="Newest first, with the time at which they arrived here." isFlush>
+          <LogTable log={log} columns={COLUMNS}>
+            <EmptyState icon={Radio} title={isSubscribed ? "Waiting for messages" : "No subscriptions"}>
+              {isSubscribed
+                ? "Messages are not stored, so only those published from now on appear, and none while this tab is hidden."
+                : "Subscribe to a channel, or to the pattern * for all messages."}
+            </EmptyState>
+          </LogTable>
+        </Card>
       </div>
     </div>
   );
