@@ -147,21 +147,26 @@ final class DiagnosticsApiIT {
     void theSlowLogHasOtherNodesCommandsUntilItIsReset() {
         JsonNode database = alice.create("slow");
         String path = pathOf(database) + "/slowlog";
-        Bytes script = Bytes.of("local s = string.rep('x', 4000000) for i = 1, 10 do redis.sha1hex(s) end");
         try (Client client = connect("us-3", database)) {
             client.run("CLIENT SETNAME worker");
+            client.send(Bytes.of("SET"), BINARY, Bytes.of("ab".repeat(2_000)));
             Await.until("a command is slow", () -> {
-                client.send(Bytes.of("EVAL"), script, Bytes.of("0"), BINARY);
-                return alice.get(path).ok().findValuesAsText("client_name").contains("worker");
+                client.send(Bytes.of("LCS"), BINARY, BINARY, Bytes.of("LEN"));
+                return alice.get(path)
+                        .ok()
+                        .at("/commands/0/arguments/0")
+                        .asText()
+                        .equals(base64("LCS"));
             });
         }
 
         JsonNode log = alice.get(path + "?limit=1").ok();
         assertThat(log.get("commands")).hasSize(1);
+        assertThat(log.at("/commands/0/client_name").asText()).isEqualTo("worker");
         assertThat(log.at("/commands/0/node").asText()).isEqualTo("us-3");
         assertThat(log.at("/commands/0/duration_micros").asLong()).isGreaterThanOrEqualTo(10_000);
         assertThat(texts(log.at("/commands/0/arguments")))
-                .containsExactly(base64("EVAL"), base64(script.toString()), base64("0"), BINARY_BASE64);
+                .containsExactly(base64("LCS"), BINARY_BASE64, BINARY_BASE64, base64("LEN"));
         assertThat(log.findValuesAsText("threshold_micros")).containsExactly("10000", "10000", "10000");
         ManagementClient root = ManagementClient.of(cluster, "us-2", "root");
         assertThat(root.get(pathOf(neighbour) + "/slowlog").ok().findValuesAsText("client_name"))
@@ -171,6 +176,20 @@ final class DiagnosticsApiIT {
         assertThat(alice.get(path).ok().get("total").asLong()).isZero();
         assertThat(alice.get("/v2/auditlogs").ok().at("/0/action_string").asText())
                 .isEqualTo("Reset Slow Log");
+    }
+
+    @Test
+    void aReadThatTheLeaderServesIsInTheSlowLogOfTheNodeThatReceivedIt() {
+        JsonNode database = alice.create("forwarded", ",'consistent':true");
+        for (String node : NODES) {
+            try (Client client = connect(node, database)) {
+                client.run("SET long " + "ab".repeat(2_000));
+                Await.until("LCS is logged on " + node, () -> {
+                    client.run("LCS long long LEN");
+                    return client.run("SLOWLOG GET").contains("LCS");
+                });
+            }
+        }
     }
 
     @Test
@@ -232,6 +251,7 @@ final class DiagnosticsApiIT {
     }
 
     @Test
+    @Tag("long")
     void everyCommandOfAFloodIsShownOrCountedAsDropped() throws Exception {
         JsonNode database = alice.create("flooded");
         int count = 10_000;
@@ -310,6 +330,7 @@ final class DiagnosticsApiIT {
     }
 
     @Test
+    @Tag("long")
     void oneOwnerCannotTakeAllTaps() throws Exception {
         JsonNode database = alice.create("greedy");
         awaitTaps(NODES, 0);

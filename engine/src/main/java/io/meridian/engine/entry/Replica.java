@@ -202,6 +202,9 @@ public interface Replica extends GroupView {
     interface ReadCompletion {
         void done(Reply reply, ReadPosition position);
 
+        /** Called before {@code done} if another node reported the read's run time, as it does for slow ones. */
+        default void timed(long nanos) {}
+
         /** Called before {@code failed} if another node reported a leader. */
         default void leaderHint(String node) {}
 

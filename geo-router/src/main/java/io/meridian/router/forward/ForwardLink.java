@@ -148,6 +148,9 @@ final class ForwardLink {
 
         @Override
         void answered(Answer answer) {
+            if (answer.getTimesCount() > 0) {
+                completion.timed(answer.getTimes(0).getNanos());
+            }
             completion.done(Wire.replies(answer)[0], Wire.shown(answer));
         }
 

@@ -376,7 +376,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
 
             @Override
             public void done(Reply reply, Replica.ReadPosition shown, long nanos) {
-                answerRead(id, reply, shown);
+                answerRead(id, reply, shown, nanos);
             }
 
             @Override
@@ -385,15 +385,15 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             }
         }
 
-        private void answerRead(long id, Reply reply, Replica.ReadPosition shown) {
+        private void answerRead(long id, Reply reply, Replica.ReadPosition shown, long nanos) {
             Reply bounded = ReplySize.bounded(reply, replyBytesMax, false);
             long length = ReplyCodec.length(bounded);
             if (length > ResponseQueue.BYTES_MAX) {
-                answer(id, Wire.answer(Wire.LONGER_THAN_A_MESSAGE, shown));
+                answer(id, Wire.answer(Wire.LONGER_THAN_A_MESSAGE, shown, nanos));
             } else if (length > answers.availableBytes()) {
                 fail(id, Outcome.NOT_APPLIED, BUSY, "");
             } else {
-                answer(id, Wire.answer(bounded, shown));
+                answer(id, Wire.answer(bounded, shown, nanos));
             }
         }
 

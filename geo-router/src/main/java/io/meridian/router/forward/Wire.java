@@ -43,6 +43,9 @@ final class Wire {
     static final Reply.Failure LONGER_THAN_A_MESSAGE =
             new Reply.Failure("ERR the reply is too long to be sent from the leader");
 
+    /** The run time of a faster read is not sent back. */
+    private static final long REPORTED_READ_NANOS = 1_000_000;
+
     private Wire() {}
 
     /** Identifies a sequence of attempts. An origin counts its attempts per group. */
@@ -97,6 +100,16 @@ final class Wire {
                 .setPartly(!shown.isComplete())
                 .setStalenessMillis(shown.stalenessMillis())
                 .build();
+    }
+
+    /** The same with the read's run time, if the sender's slow log may want it. */
+    static Answer answer(Reply reply, Replica.ReadPosition shown, long nanos) {
+        Answer answer = answer(reply, shown);
+        return nanos < REPORTED_READ_NANOS
+                ? answer
+                : answer.toBuilder()
+                        .addTimes(ItemTime.newBuilder().setNanos(nanos))
+                        .build();
     }
 
     static Replica.ReadPosition shown(Answer answer) {

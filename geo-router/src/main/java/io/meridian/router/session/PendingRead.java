@@ -375,9 +375,16 @@ final class PendingRead {
     private class RemoteCallback extends LeaderCall.Attempt implements Replica.ReadCompletion {
         private final long minIndex = reads.minIndexes().index(route);
         private final long sentNanos = trace == null ? 0 : context.stopwatchNanos();
+        // Written before the answer is passed to the event loop; 0 unless the other node reported it.
+        private long reportedNanos;
 
         RemoteCallback(String node) {
             super(leader, node);
+        }
+
+        @Override
+        public void timed(long nanos) {
+            reportedNanos = nanos;
         }
 
         @Override
@@ -387,6 +394,9 @@ final class PendingRead {
 
         final void received(Reply reply, Replica.ReadPosition shown) {
             if (answer == null) {
+                if (reportedNanos > 0) {
+                    reads.ran(request, reply, reportedNanos, true);
+                }
                 boolean isLocal = node().equals(context.self());
                 if (trace != null && !isLocal) {
                     trace.record(new Trace.Trip(

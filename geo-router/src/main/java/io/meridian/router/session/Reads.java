@@ -329,7 +329,7 @@ public final class Reads {
                 && (shown.isComplete() ? shown.index() < minIndex : shown.index() <= minIndex);
     }
 
-    /** Records the run time of a pending read that ran locally, if it was expensive or is due for sampling. */
+    /** Records the run time of a pending read, if it was expensive or is due for sampling. */
     void ran(PendingRead.Request request, Reply reply, long nanos, boolean isLong) {
         if (isLong || (recorder.isDue(request.command()) && request.sink().isAnswer(reply))) {
             recorder.recordTime(request.command(), nanos, !isLong, request.line());
