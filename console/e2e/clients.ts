@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the snippets of the Connect view, unchanged, with the real clients.
+import { execFile } from "node:child_process";
+import { copyFileSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, type Page } from "@playwright/test";
+
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const MAVEN_REPOSITORY = process.env.MAVEN_REPOSITORY ?? join(homedir(), ".m2/repository");
+
+/** Jedis and its dependencies, which Maven fetches for the server's tests. */
+const JEDIS_ARTIFACTS = [
+  "redis/clients/jedis",
+  "redis/clients/authentication/redis-authx-core",
+  "org/apache/commons/commons-pool2",
+  "org/json/json",
+  "org/slf4j/slf4j-api",
+  "com/google/code/gson/gson",
+];
+
+function newestJar(artifact: string) {
+  const folder = join(MAVEN_REPOSITORY, artifact);
+  const jars = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => /\d\.jar$/.test(file));
+  return join(folder, jars.sort((a, b) => b.localeCompare(a, "en", { numeric: true }))[0] ?? "");
+}
+
+/** Presses the button "Copy ...", and returns what the clipboard then holds. */
+export async function copy(page: Page, what: string) {
+  await page.evaluate(() => navigator.clipboard.writeText(""));
+  await page.getByRole("button", { name: `Copy ${what}`, exact: true }).click();
+  const read = () => page.evaluate(() => navigator.clipboard.readText());
+  await expect.poll(read).not.toBe("");
+  return read();
+}
+
+/** A folder in which snippets find their clients. Each function returns the standard output. */
+export function clientsIn(folder: string) {
+  mkdirSync(folder, { recursive: true });
+  symlinkSync(join(ROOT, "server/src/test/js/node_modules"), join(folder, "node_modules"));
+  copyFileSync(join(ROOT, "examples/signed-requests/sign.js"), join(folder, "sign.js"));
+  writeFileSync(join(folder, "package.json"), '{"type": "module"}');
+
+  function run(command: string, options: string[], file: string, code: string, input = "") {
+    writeFileSync(join(folder, file), code);
+    return new Promise<string>((resolve, reject) => {
+      const child = execFile(command, [...options, file], { cwd: folder, timeout: 90_000 }, (error, output) =>
+        error ? reject(error) : resolve(output),
+      );
+      child.stdin?.end(input || undefined);
+    });
+  }
+
+  const node = (code: string) => run(process.execPath, [], "hello.mjs", code);
+  const shell = (code: string, input?: string) => run("bash", ["-e"], "hello.sh", code, input);
+  const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
+  return {
+    "redis-cli": (code: string) => shell(code, "SET meridian:hello world\nGET meridian:hello\n"),
+    curl: (code: string) => shell(code),
+    "@upstash/redis": node,
+    ioredis: node,
+    "node-redis": node,
+    "redis-py": (code: string) => run("/usr/bin/python3", [], "hello.py", code),
+    Jedis: (code: string) =>
+      run(java, ["-XX:TieredStopAtLevel=1", "-cp", JEDIS_ARTIFACTS.map(newestJar).join(delimiter)], "Hello.java", code),
+  };
+}
