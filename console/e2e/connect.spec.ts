@@ -64,7 +64,7 @@ test("each snippet reads with the read-only token @long", async ({ page, databas
   }
 });
 
-test("the REST snippets sign their requests if the database requires it", async ({ page, database }, info) => {
+test("the REST snippets sign their requests if the database requires it @long", async ({ page, database }, info) => {
   const clients = clientsIn(info.outputPath("clients"));
   await api("PATCH", `/redis/database/${database.id}`, { requires_signature: true });
   await open(page, `/databases/${database.id}/connect`);
@@ -94,7 +94,7 @@ test("a rotation replaces the tokens, which are shown even if it is not confirme
   expect((await send(url, await copy(page, "Standard token"), "PING")).result).toBe("PONG");
 });
 
-test("tokens that a node shows once survive a reload until they are saved", async ({ page, database }) => {
+test("tokens that a node shows once survive a reload until they are saved @long", async ({ page, database }) => {
   // The demo has a token key, so its answers are reduced to those of a node without one.
   await page.route(/\/redis\/(database|reset-password)\/[^/]+$/, async (route) => {
     const hidden = route.request().method() === "GET" ? /signing_key|token|password/ : /signing_key/;
@@ -113,7 +113,7 @@ test("tokens that a node shows once survive a reload until they are saved", asyn
   await page.unrouteAll({ behavior: "ignoreErrors" });
 });
 
-test("each kind of caller sees only its own tokens", async ({ page, database }) => {
+test("each kind of caller sees only its own tokens @long", async ({ page, database }) => {
   const readOnlyToken = database.record.read_only_rest_token;
   const rotation = page.getByRole("button", { name: "Rotate tokens" });
   await open(page, `/databases/${database.id}/connect`, readOnlyToken);
@@ -130,6 +130,10 @@ test("each kind of caller sees only its own tokens", async ({ page, database }) 
   } finally {
     await api("DELETE", `/api-key/${key.api_key_id}`);
   }
+
+  await open(page, "/", "demo-token");
+  await page.getByRole("link", { name: "Connect" }).click();
+  expect(await copy(page, "Redis URL")).toContain("//default:demo-token@");
 
   const [configured] = await api("GET", "/redis/databases?limit=1", undefined, OPERATOR_TOKEN);
   await open(page, `/databases/${configured.database_id}/connect`, OPERATOR_TOKEN);

@@ -37,6 +37,8 @@ test("the server searches and pages the list, which wakes no database", async ({
   const settings = { name: `${prefix} ${HTML}`, primary_region: "us-east", read_regions: ["eu-west"] };
   const sleeper = await api("POST", "/redis/database", { ...settings, limits: { sleep_after_millis: 1000 } });
   const path = `/redis/database/${sleeper.database_id}`;
+  // A database of less than 4 KiB never sleeps.
+  await api("POST", `${path}/rest`, ["SET", "filler", "x".repeat(8192)]);
   await createMany(prefix, 25);
   await expect.poll(async () => (await api("GET", path)).asleep).toBe(true);
 
@@ -94,7 +96,7 @@ test("an owner without databases is invited, and a retry after a lost answer cre
   }
 });
 
-test("an operator creates a database for an account, and an error keeps the input", async ({ page }) => {
+test("an operator creates a database for an account, and an error keeps the input @long", async ({ page }) => {
   await open(page, "/databases", OPERATOR_TOKEN);
   await page.getByRole("button", { name: "Create database" }).click();
   await page.getByRole("textbox", { name: "Name" }).fill(prefix);

@@ -69,7 +69,7 @@ test("a change of regions is shown until it is complete @long", async ({ page, d
   expect(await database.run("GET", "a")).toBe("1");
 });
 
-test("an allow-list is validated, applies to the console, and can be lifted there", async ({ page, database }) => {
+test("an allow-list is validated, applies to the console, and can be lifted there @long", async ({ page, database }) => {
   await open(page, `/databases/${database.id}/settings/access`);
   const list = page.getByLabel("Allowed addresses");
   await list.fill("192.0.2.7\nexample.com");
@@ -168,7 +168,7 @@ test("a deletion needs the name, and is repeated if its answer is lost", async (
   expect(await api("GET", `/redis/databases?search=${database.id}`)).toEqual([]);
 });
 
-test("read-only keys and configured databases show values without controls", async ({ page, database }) => {
+test("read-only keys and configured databases show values without controls @long", async ({ page, database }) => {
   const controls = page.getByRole("main").locator("input, select, textarea, button");
   const key = await api("POST", "/api-key", { name: database.name, read_only: true });
   try {

@@ -11,7 +11,7 @@ import { CopyField, MASK } from "../ui/copy";
 import { Badge, Card } from "../ui/layout";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import "./connect.css";
-import { loginsOf, render, type Addresses, type Login } from "./logins";
+import { loginsOf, ownLogin, render, type Addresses, type Login } from "./logins";
 import { RotateDialog } from "./RotateDialog";
 import { issuedTokens, secretsQuery, type Secrets } from "./secrets";
 import { SnippetCard } from "./SnippetCard";
@@ -94,7 +94,7 @@ export default function ConnectView(): ReactNode {
   // What the node shows is newer, except that an unconfirmed rotation may not have reached it.
   const kept = query.data?.rest_token === undefined || doubt !== undefined ? issued : undefined;
   const secrets = { ...query.data, ...kept };
-  const logins = isOwnToken ? [{ label: "Your", isReadOnly: caller.read_only, token: ownToken }] : loginsOf(secrets);
+  const logins = isOwnToken ? [ownLogin(caller, ownToken)] : loginsOf(secrets);
   const [first = { label: "Standard", isReadOnly: false }, ...others] = logins;
   const fields = <SecretFields logins={logins} userTokens={secrets.user_tokens} />;
   const forget = (): void => {
@@ -129,7 +129,7 @@ export default function ConnectView(): ReactNode {
               <div className="field">
                 <p>
                   <strong>Save these tokens now.</strong> This node cannot show them again. They stay in this tab until
-                  you close it or sign out.
+                  you close it or sign out, and work until anyone rotates them.
                 </p>
                 <div>
                   <Button size="sm" onPress={forget}>

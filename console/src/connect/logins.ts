@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Caller } from "../api/caller";
 import { MASK } from "../ui/copy";
 import type { Secrets } from "./secrets";
 import type { Target } from "./snippets";
@@ -7,6 +8,7 @@ import type { Target } from "./snippets";
 export interface Login {
   label: string;
   isReadOnly: boolean;
+  user?: string;
   token?: string;
   signingKeyId?: string;
   signingKey?: string;
@@ -32,6 +34,13 @@ export function loginsOf(secrets: Secrets): Login[] {
   ].filter(({ token, signingKey }) => (token ?? signingKey) !== undefined);
 }
 
+/** The login of a caller who signed in with the database's token. */
+export function ownLogin(caller: Caller, token = ""): Login {
+  // An issued token selects its user. One from a configuration file needs the user's name.
+  const isIssued = /^(mdb|mrt)_/.test(token);
+  return { label: "Your", isReadOnly: caller.read_only, user: isIssued ? undefined : caller.name, token };
+}
+
 /** Needs no escaping in any snippet, unlike the mask that replaces it. */
 const STAND_IN = "MaskedSecret0";
 
@@ -47,6 +56,7 @@ export function render(
   const withSecrets = (token = "YOUR_TOKEN", key = "YOUR_SIGNING_KEY"): string =>
     text({
       ...addresses,
+      user: login.user,
       token,
       isReadOnly: login.isReadOnly,
       signing: isSigned ? { keyId: login.signingKeyId ?? "YOUR_KEY_ID", key } : undefined,

@@ -37,6 +37,11 @@ test("redis-cli gets the token, and TLS if the URL has it", () => {
   expect(run({ redisUrl: "redis://db.example.com:6380" })[1]).toBe("-h db.example.com -p 6380");
 });
 
+test("a user other than default is named", () => {
+  expect(new URL(urlWithToken({ ...target, user: "a:b" })).username).toBe("a%3Ab");
+  expect(code("redis-cli", { user: "a b" })).toContain("--user 'a b'");
+});
+
 test("curl gets the token as one header", () => {
   expect(shell(`curl() { printf '%s\\n' "$@"; }\n${code("curl", { isReadOnly: true })}`)).toEqual([
     "https://db.example.com/get/meridian:hello",

@@ -6,6 +6,8 @@ export interface Target {
   /** Without credentials. */
   redisUrl: string;
   restUrl: string;
+  /** For Redis clients, if it is not `default`. */
+  user?: string;
   token: string;
   isReadOnly: boolean;
   /** Present if REST requests must be signed. */
@@ -32,9 +34,9 @@ export function shellWord(text: string): string {
 /** A string literal for JavaScript, Python and Java, which all accept JSON's escapes. */
 const literal = (text: string): string => JSON.stringify(text);
 
-export function urlWithToken({ redisUrl, token }: Pick<Target, "redisUrl" | "token">): string {
-  const password = encodeURIComponent(token).replaceAll("'", "%27");
-  return redisUrl.replace("://", () => `://default:${password}@`);
+export function urlWithToken({ redisUrl, user = "default", token }: Target): string {
+  const login = [user, token].map((part) => encodeURIComponent(part).replaceAll("'", "%27")).join(":");
+  return redisUrl.replace("://", () => `://${login}@`);
 }
 
 /** Leaves out the lines that are `false`. */
@@ -44,11 +46,12 @@ function setAndGet({ isReadOnly }: Target): string {
   return lines(!isReadOnly && `await redis.set("${KEY}", "world");`, `console.log(await redis.get("${KEY}"));`);
 }
 
-function redisCli({ host, port, redisUrl, token }: Target): string {
+function redisCli({ host, port, redisUrl, user, token }: Target): string {
   // A server name may not be an address.
   const serverName = /^[\d.]+$|:/.test(host) ? "" : ` --sni ${shellWord(host)}`;
   const tls = redisUrl.startsWith("rediss:") ? ` --tls${serverName}` : "";
-  return `REDISCLI_AUTH=${shellWord(token)} \\\n  redis-cli -h ${shellWord(host)} -p ${port}${tls}`;
+  const login = user === undefined ? "" : ` --user ${shellWord(user)}`;
+  return `REDISCLI_AUTH=${shellWord(token)} \\\n  redis-cli -h ${shellWord(host)} -p ${port}${login}${tls}`;
 }
 
 function curl({ restUrl, token, isReadOnly, signing }: Target): string {

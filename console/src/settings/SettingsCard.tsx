@@ -48,11 +48,11 @@ export function SettingsCard({ title, description, facts, form, actions, childre
             <ChangeError error={form.error} />
             <div className="row settings-actions">
               <span className="grow muted small">Not saved yet</span>
-              <Button type="submit" variant="primary" isPending={form.isSaving}>
-                Save
-              </Button>
               <Button onPress={form.discard} isDisabled={form.isSaving}>
                 Discard
+              </Button>
+              <Button type="submit" variant="primary" isPending={form.isSaving}>
+                Save
               </Button>
             </div>
           </>

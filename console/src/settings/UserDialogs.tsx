@@ -22,7 +22,7 @@ function RulesField(props: { value: string; onChange: (value: string) => void })
       label="Rules"
       rows={4}
       isMono
-      hint="As for ACL SETUSER: ~cache:* for keys, &news for channels, +get or -@write for commands."
+      hint="As for ACL SETUSER: ~cache:* for keys, &news for channels, +get or -@write for commands. Write a backslash twice."
       error={rulesError(props.value)}
     />
   );

@@ -12,7 +12,7 @@ import { TextField } from "../ui/fields";
 import { Badge, Card, Table } from "../ui/layout";
 import { EmptyState, QueryView } from "../ui/states";
 import { useLockReason } from "./lock";
-import type { User } from "./rules";
+import { isLossy, type User } from "./rules";
 import { CreateUserDialog, CredentialsDialog, EditUserDialog, newPassword } from "./UserDialogs";
 import { deleteUser, listUsers, replacePassword, type Credentials } from "./users";
 
@@ -75,7 +75,8 @@ function UserTable(props: { users: User[]; onAction?: (action: Action, user: Use
               </th>
               {onAction && (
                 <td className="number">
-                  {!BUILT_IN.has(user.name) &&
+                  {isLossy(user.name) && <span className="muted small">Binary name: use the CLI</span>}
+{!BUILT_IN.has(user.name) && !isLossy(user.name) &&
                     ACTIONS.map(({ action, icon, label }) => (
                       <IconButton
                         key={action}

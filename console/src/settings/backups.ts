@@ -24,7 +24,7 @@ export interface Restore {
   error?: string;
 }
 
-const REFRESH_MILLIS = 15_000;
+const REFRESH_MILLIS = 5000;
 const PENDING_REFRESH_MILLIS = 1000;
 
 const pathOf = (verb: string, ...ids: string[]): string => `/redis/${verb}/${ids.map(encodeURIComponent).join("/")}`;

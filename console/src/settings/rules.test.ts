@@ -18,6 +18,10 @@ test("binary names and patterns stay exact", () => {
   expect(ruleArguments(user.rules).map(toLatin1)).toEqual(["~\xfe\\n*", "+get"]);
 });
 
+test("a pattern that the server has listed inexactly is not written back", () => {
+  expect(rulesError("~a\ufffd* +get")).toContain("\\xHH");
+});
+
 test("a prefix is not a pattern", () => {
   expect(ruleArguments(presetRules(PRESETS[0], "a*[b]?\\n")).map(toLatin1)[0]).toBe("~a\\*\\[b\\]\\?\\\\n*");
 });

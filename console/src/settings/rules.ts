@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromEscaped, fromText, toEscaped, type Bytes } from "../lib/bytes";
 
-/** A user from `ACL LIST`. Its name and rules are escaped text, which keeps any bytes exact. */
+/** A user from `ACL LIST`. Its name and rules are escaped text. */
 export interface User {
   name: string;
   isEnabled: boolean;
@@ -44,7 +44,13 @@ export function presetRules(preset: Preset, prefix: string): string {
   return `~${toEscaped(fromText(prefix.replace(/[\\*?[\]]/g, "\\$&")))}* ${preset.rules}`;
 }
 
+/** Whether `ACL LIST` has replaced bytes that are not UTF-8, so that the text must not be written back. */
+export const isLossy = (text: string): boolean => text.includes("\ufffd");
+
 export function rulesError(rules: string): string | undefined {
+  if (isLossy(rules)) {
+    return "A pattern has bytes that the server does not list exactly. Write each of them as \\xHH.";
+  }
   return wordsOf(rules).some((word) => LOGIN_RULE.test(word))
     ? "Enter only permissions. The console sets the password, and whether the user is on or off."
     : undefined;
