@@ -33,7 +33,7 @@ test.afterEach(async () => {
   );
 });
 
-test("the server searches and pages the list, which wakes no database", async ({ page }) => {
+test("the server searches and pages the list, which wakes no database @long", async ({ page }) => {
   const settings = { name: `${prefix} ${HTML}`, primary_region: "us-east", read_regions: ["eu-west"] };
   const sleeper = await api("POST", "/redis/database", { ...settings, limits: { sleep_after_millis: 1000 } });
   const path = `/redis/database/${sleeper.database_id}`;

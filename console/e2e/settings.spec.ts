@@ -69,7 +69,10 @@ test("a change of regions is shown until it is complete @long", async ({ page, d
   expect(await database.run("GET", "a")).toBe("1");
 });
 
-test("an allow-list is validated, applies to the console, and can be lifted there @long", async ({ page, database }) => {
+test("an allow-list is validated, applies to the console, and can be lifted there @long", async ({
+  page,
+  database,
+}) => {
   await open(page, `/databases/${database.id}/settings/access`);
   const list = page.getByLabel("Allowed addresses");
   await list.fill("192.0.2.7\nexample.com");
@@ -103,6 +106,8 @@ test("a user gets a working token, and is edited and deleted", async ({ page, da
   await confirm(page, "I have saved them");
   expect(await run(token, "SET", "é[1]:a", "1")).toContain("OK");
   expect(await run(token, "SET", "é1:a", "1")).toContain("NOPERM");
+  await page.reload();
+  await expect(page.getByRole("rowheader")).toHaveCount(3);
   await screenshots(page, "settings-users");
 
   await button(page, "Edit <b>café").click();
@@ -149,6 +154,8 @@ test("a backup is created, restored and deleted", async ({ page, database }) => 
   expect(await database.run("GET", "a")).toBe("before");
   await button(page, "Turn on").click();
   await expect(button(page, "Turn off")).toBeVisible();
+  await page.reload();
+  await expect(page.getByRole("row", { name: "Daily" })).toBeVisible();
   await screenshots(page, "settings-backups");
   await button(page, "Delete release").click();
   await confirm(page, "Delete");

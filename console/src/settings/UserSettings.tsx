@@ -76,7 +76,8 @@ function UserTable(props: { users: User[]; onAction?: (action: Action, user: Use
               {onAction && (
                 <td className="number">
                   {isLossy(user.name) && <span className="muted small">Binary name: use the CLI</span>}
-{!BUILT_IN.has(user.name) && !isLossy(user.name) &&
+                  {!BUILT_IN.has(user.name) &&
+                    !isLossy(user.name) &&
                     ACTIONS.map(({ action, icon, label }) => (
                       <IconButton
                         key={action}
