@@ -219,6 +219,7 @@ test("@long a stream's groups and entries are managed", async ({ page, database 
   await save();
   await database.run("XREADGROUP", "GROUP", "billing", "worker", "COUNT", 1, "STREAMS", "stream", ">");
   await page.getByRole("button", { name: "Refresh the key" }).click();
+  await expect(value).toContainText("2 entries");
   await value.getByText("Groups", { exact: true }).click();
   await expect(value.locator("tbody td")).toHaveText(["billing", "1", "1", "1", "2-0", ""]);
   await screenshots(page, "value-groups");
