@@ -102,5 +102,5 @@ test("a region is as stale as its stalest replica that responds", () => {
   expect(europe(statusOf("us-1"))).toMatchObject({ staleness: "≤ 300 ms", isFlowing: true, detail: "2 learners" });
   expect(europe(statusOf("us-1", ["eu-2"]))).toMatchObject({ staleness: "≤ 200 ms", detail: "1 of 2 silent" });
   expect(europe(statusOf("us-1", ["eu-1", "eu-2"]))).toMatchObject({ staleness: "silent", isFlowing: false });
-  expect(europe(statusOf(undefined)).isFlowing).toBe(false);
+  expect(europe(statusOf(undefined))).toMatchObject({ isFlowing: false, tone: "warning" });
 });

@@ -27,6 +27,7 @@ export function summarize(region: Region, group: Group): RegionSummary {
   const silentNodes = region.nodes.filter((node) => !node.responds).length;
   const isSource =
     group.leader === undefined ? region.name === group.home : replicas.some((replica) => replica.role === "leader");
+  const isImpaired = group.leader === undefined || healthy.length < responding.length;
   const worst = stalest(responding);
   const voters = replicas.filter((replica) => replica.role !== "learner").length;
 
@@ -42,7 +43,7 @@ export function summarize(region: Region, group: Group): RegionSummary {
     hasReplicas: replicas.length > 0,
     isSource,
     isFlowing: group.leader !== undefined && healthy.length > 0,
-    tone: responding.length === 0 ? "danger" : healthy.length < responding.length ? "warning" : "accent",
+    tone: responding.length === 0 ? "danger" : isImpaired ? "warning" : "accent",
     staleness: worst ? formatStaleness(worst.staleness_millis) : responding.length === 0 ? "silent" : "unknown",
     detail,
   };
