@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The routes below /v2/cluster. The last test kills the node that has the metadata group's only voter. */
+/** The routes below /v2/cluster. The last tests kill the node that has the metadata group's only voter. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClusterApiIT {
@@ -128,7 +128,7 @@ final class ClusterApiIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void allRoutesAnswerWithoutTheMetadataGroupAndNameTheSilentNode() {
         cluster.kill("eu-1");
 
@@ -153,6 +153,16 @@ final class ClusterApiIT {
                 .map(JsonNode::asText)
                 .containsExactly("eu-1");
         assertThat(viewer.get(MOVES).ok().get("placements")).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE)
+    void aSilentLeaderIsNoLongerNamedOnceItsReplicasAreStale() {
+        if (cluster.isRunning("eu-1")) {
+            cluster.kill("eu-1");
+        }
+
         Await.until(
                 "it has no leader", () -> group("eu/0").get("state").asText().equals("no-leader"));
         assertThat(group("eu/0").has("leader")).isFalse();
