@@ -80,7 +80,7 @@ test("binary and HTML names stay exact, and a rename replaces a key only with co
   await expect(dialog(page).getByRole("alert")).toContainText("already exists");
   expect(await database.run("GET", HTML)).toBe("taken");
   await page.getByLabel("Replace the existing key").check();
-  await button(page, "Replace").click();
+  await dialog(page).getByRole("button", { name: "Replace" }).click();
   await expect(title(page)).toHaveText(HTML);
   await expect(page.getByRole("treeitem")).toHaveCount(1);
   expect(await database.run("GET", HTML)).toBe("binary");
