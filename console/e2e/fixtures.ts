@@ -50,7 +50,10 @@ export async function createDatabase(settings: Record<string, unknown> = {}) {
 /** Opens a view, such as `/databases`, with a token in the session. */
 export async function open(page: Page, path: string, token = API_KEY) {
   await page.goto(`${origin()}/console/favicon.svg`);
-  await page.evaluate((value) => sessionStorage.setItem("meridian.token", value), token);
+  await page.evaluate((value) => {
+    sessionStorage.clear();
+    sessionStorage.setItem("meridian.token", value);
+  }, token);
   await page.goto(`${origin()}/console/#${path}`);
 }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMemo } from "react";
 import { fromText, toBase64, type Bytes } from "../lib/bytes";
+import { randomHex } from "../lib/randomHex";
 import { databasePath, useDatabase } from "./database";
 import { errorOf, noResponse, send } from "./http";
 import { parseReplies, RedisError, type Reply } from "./resp";
+import { SessionToken } from "./SessionToken";
 
 /** A `string` is sent as UTF-8. */
 export type Argument = Bytes | string | number | bigint;
@@ -24,13 +26,26 @@ export interface SendOptions {
   mode?: "pipeline" | "multi-exec";
   /** The default is the database's level. */
   consistency?: string;
-  /** Whether later `session` reads must see what this request wrote. */
+  /** Applies the request only once, and makes later `session` reads see what it wrote. */
   mayWrite?: boolean;
   signal?: AbortSignal;
 }
 
-/** The session token of each database's last write. A slow read must not replace it with an older one. */
-const sessionTokens = new Map<string, string>();
+const sessionTokens = new Map<string, SessionToken>();
+
+/** The refusals that an `Idempotency-Key` alone can cause. Nothing was applied. */
+const KEY_REFUSALS = [
+  // Storing the key takes memory, even if the command frees some.
+  /^(EXECABORT .*)?OOM command not allowed when used memory > 'maxmemory'\.?$/,
+  // The key makes the command a transaction, which must stay within one home.
+  /^(EXECABORT .*CROSSREGION |CROSSREGION Keys in request don't have the same home$)/,
+  /^ERR a blocking command cannot have an Idempotency-Key/,
+  /^(EXECABORT .*)?BUSY too many requests had an Idempotency-Key/,
+];
+
+function isKeyRefusal(reply: unknown): boolean {
+  return reply instanceof RedisError && KEY_REFUSALS.some((refusal) => refusal.test(reply.message));
+}
 
 function encode(command: Command): string[] {
   return command.map((argument) => toBase64(argument instanceof Uint8Array ? argument : fromText(String(argument))));
@@ -76,7 +91,27 @@ export class Redis {
 
   /** Throws if a pipeline or transaction is refused as a whole. */
   async send(commands: readonly Command[], options: SendOptions = {}): Promise<Answer> {
-    const sessionToken = sessionTokens.get(this.databaseId);
+    if (options.mayWrite) {
+      // A browser silently repeats a request whose reused connection closes before the response.
+      try {
+        const answer = await this.post(commands, options, randomHex());
+        if (options.mode || !isKeyRefusal(answer.replies[0])) {
+          return answer;
+        }
+      } catch (error) {
+        if (!isKeyRefusal(error)) {
+          throw error;
+        }
+      }
+    }
+    return this.post(commands, options);
+  }
+
+  private async post(commands: readonly Command[], options: SendOptions, idempotencyKey?: string): Promise<Answer> {
+    const session = sessionTokens.get(this.databaseId) ?? new SessionToken();
+    sessionTokens.set(this.databaseId, session);
+    const sent = session.known;
+    const consistency = sent.isPartial && options.consistency === "session" ? "linearizable" : options.consistency;
     const started = performance.now();
     const response = await send(`${databasePath(this.databaseId)}/rest${options.mode ? `/${options.mode}` : ""}`, {
       method: "POST",
@@ -84,8 +119,9 @@ export class Redis {
       headers: {
         "Meridian-Request-Encoding": "base64",
         "Upstash-Response-Format": "resp2",
-        ...(sessionToken && { "Upstash-Sync-Token": sessionToken }),
-        ...(options.consistency && { "Meridian-Consistency": options.consistency }),
+        ...(sent.token && { "Upstash-Sync-Token": sent.token }),
+        ...(idempotencyKey && { "Idempotency-Key": idempotencyKey }),
+        ...(consistency && { "Meridian-Consistency": consistency }),
       },
       signal: options.signal,
     });
@@ -99,8 +135,10 @@ export class Redis {
     });
     const replies = parseReplies(new Uint8Array(body));
     const newToken = header("Upstash-Sync-Token");
-    if (options.mayWrite && newToken) {
-      sessionTokens.set(this.databaseId, newToken);
+    if (newToken && options.mayWrite) {
+      session.wrote(sent, newToken);
+    } else if (newToken && header("Meridian-Consistency") === "linearizable") {
+      session.caughtUp(sent, newToken);
     }
     if (options.mode && !response.ok) {
       orThrow(replies[0]);

@@ -8,8 +8,11 @@ import { shrinking } from "../common/limits";
 
 const DOWNLOAD_CHUNK_BYTES = 1 << 20;
 
+/** Matches no value, so that an edit becomes a conflict. */
+const NO_DIGEST = "0".repeat(16);
+
 export interface StringPage extends BytesPage {
-  /** Of the whole string. It is read first, so it is never newer than the bytes. */
+  /** Of the whole string. {@link NO_DIGEST} if it changed while the page was read. */
   digest: string;
   /** The estimate, if the string is a HyperLogLog. */
   cardinality?: bigint;
@@ -26,42 +29,52 @@ else
   redis.call('SET', key, head .. ARGV[4] .. redis.call('GETRANGE', key, to, -1), 'KEEPTTL')
 end`;
 
-/** Reads a range in as many parts as the reply limit requires. */
-async function readRange({ redis, key }: Target, from: number, to: number, signal?: AbortSignal): Promise<Bytes[]> {
-  const parts: Bytes[] = [];
-  let chunkBytes = Math.min(DOWNLOAD_CHUNK_BYTES, to - from);
-  for (let offset = from; offset < to; offset += chunkBytes) {
-    const part = await shrinking(chunkBytes, (length) => {
-      chunkBytes = length;
-      return redis.read(["GETRANGE", key, offset, Math.min(offset + length, to) - 1], signal);
-    });
-    parts.push(asBytes(part));
-  }
-  return parts;
+interface Range {
+  /** Of the whole string, as is `total`. */
+  digest: string;
+  total: number;
+  parts: Bytes[];
+  /** False if the string changed while it was read, so that the parts may be of different versions. */
+  isSteady: boolean;
 }
 
-async function readVersion({ redis, key }: Target, signal?: AbortSignal) {
-  const [digest, length] = await redis.readAll(
-    [
-      ["DIGEST", key],
-      ["STRLEN", key],
-    ],
-    signal,
-  );
-  return digest === null ? undefined : { digest: asText(digest), total: asNumber(length) };
+/**
+ * Reads a range in as many parts as the reply limit requires. Undefined if the key is gone.
+ *
+ * Each part is read between two digests in one request. Another request may reach a node that is further behind.
+ */
+async function readRange({ redis, key }: Target, from: number, to: number, signal?: AbortSignal) {
+  let range: Range | undefined;
+  let chunkBytes = Math.min(DOWNLOAD_CHUNK_BYTES, to - from);
+  for (let offset = from; offset < Math.min(to, range?.total ?? to); offset += chunkBytes) {
+    const { before, length, part, after } = await shrinking(chunkBytes, async (size) => {
+      chunkBytes = size;
+      const read = ["GETRANGE", key, offset, Math.min(offset + size, to) - 1];
+      const replies = await redis.readAll([["DIGEST", key], ["STRLEN", key], read, ["DIGEST", key]], signal);
+      return { before: replies[0], length: replies[1], part: asBytes(replies[2]), after: replies[3] };
+    });
+    if (before === null || after === null) {
+      return undefined;
+    }
+    range ??= { digest: asText(before), total: asNumber(length), parts: [], isSteady: true };
+    range.isSteady &&= asText(before) === range.digest && asText(after) === range.digest;
+    range.parts.push(part);
+  }
+  return range;
 }
 
 /** The page, or the last one if the string has become shorter. Null if the key is gone. */
-export async function readPage(target: Target, wanted: number, signal?: AbortSignal): Promise<StringPage | null> {
-  const version = await readVersion(target, signal);
-  if (version === undefined) {
+export async function readPage(target: Target, index: number, signal?: AbortSignal): Promise<StringPage | null> {
+  const start = index * PAGE_BYTES;
+  const range = await readRange(target, start, start + PAGE_BYTES + OVERLAP_BYTES, signal);
+  if (range === undefined) {
     return null;
   }
-  const index = Math.min(wanted, pageCount(version.total) - 1);
-  const start = index * PAGE_BYTES;
-  const end = Math.min(start + PAGE_BYTES + OVERLAP_BYTES, version.total);
-  const window = concatBytes(await readRange(target, start, end, signal));
-  const page = { ...alignedPage(window, index, version.total), digest: version.digest };
+  if (index >= pageCount(range.total)) {
+    return readPage(target, pageCount(range.total) - 1, signal);
+  }
+  const window = concatBytes(range.parts);
+  const page = { ...alignedPage(window, index, range.total), digest: range.isSteady ? range.digest : NO_DIGEST };
   if (index > 0 || toLatin1(window.subarray(0, 4)) !== "HYLL") {
     return page;
   }
@@ -72,15 +85,14 @@ export async function readPage(target: Target, wanted: number, signal?: AbortSig
 
 /** The whole string. Throws rather than return parts of different versions. */
 export async function readWhole(target: Target): Promise<Bytes[]> {
-  const version = await readVersion(target);
-  if (version === undefined) {
+  const range = await readRange(target, 0, Infinity);
+  if (range === undefined) {
     throw new Error("The key was deleted or has expired.");
   }
-  const parts = await readRange(target, 0, version.total);
-  if (parts.length > 1 && (await readVersion(target))?.digest !== version.digest) {
+  if (range.parts.length > 1 && !range.isSteady) {
     throw new Error("The value changed during the download. Try again.");
   }
-  return parts;
+  return range.parts;
 }
 
 export async function replaceWhole(target: Target, seen: StringPage, bytes: Bytes): Promise<void> {
