@@ -258,6 +258,39 @@ final class RestMountIT {
     }
 
     @Test
+    void aReadOnlyKeyListsKeysAndWritesNothingWhateverItsUserMayDo() throws IOException {
+        JsonNode database = alice.create("Widened");
+        String rest = restOf(database);
+        ManagementClient key = bearer(alice.post("/v2/api-key", "{'name':'reader','read_only':true}").ok(), "api_key")
+                .with("Meridian-Consistency", "linearizable");
+        ManagementClient token = bearer(database, "read_only_rest_token");
+        alice.get(rest + "/set/k/v").ok();
+
+        assertThat(key.get(rest + "/scan/0").ok().at("/result/1/0").asText()).isEqualTo("k");
+        token.get(rest + "/scan/0").fails(400, "NOPERM");
+        key.get(rest + "/keys/*").fails(400, "NOPERM");
+
+        for (String rules : List.of("'+set','+publish','+eval','+keys','(+del ~*)','+flushall|sync'", "'+@all'")) {
+            try (RawConnection late = new RawConnection(key)) {
+                late.write(late.head("POST", rest, "Expect: 100-continue\r\nContent-Length: 7"));
+                assertThat(late.read().status()).isEqualTo(100);
+                alice.post(rest, "['ACL','SETUSER','default_ro'," + rules + "]").ok();
+                Await.until("the token may write", () -> token.get(rest + "/set/k/v").status() == 200);
+                late.write("SET k w");
+                assertThat(late.read().body()).contains("NOPERM");
+            }
+            for (String write : List.of("set/k/w", "del/k", "publish/c/m", "eval/return/0", "flushall/sync", "acl/setuser/x")) {
+                key.get(rest + "/" + write).fails(400, "NOPERM");
+            }
+            for (String write : List.of("redis.call([[SET]],[[k]],1)", "redis.call([[PUBLISH]],[[c]],1)")) {
+                key.post(rest, "['EVAL_RO','" + write + "',0]").fails(400, "read-only scripts");
+            }
+            key.get(rest + "/keys/*").ok();
+            assertThat(result(key.get(rest + "/get/k"))).isEqualTo("v");
+        }
+    }
+
+    @Test
     void theFinanceRoleReadsNoData() {
         String team = alice.post("/v2/team", "{'team_name':'Books'}")
                 .ok()

@@ -58,6 +58,15 @@ public final class Permissions {
             return new CompiledSelector(commands, Map.of(), allKeys, keys, allChannels, names, globs);
         }
 
+        CompiledSelector limitedTo(BitSet allowed, Spec granted) {
+            BitSet kept = (BitSet) commands.clone();
+            kept.and(allowed);
+            kept.set(granted.id());
+            Map<Integer, Set<String>> keptArguments = new TreeMap<>(firstArguments);
+            keptArguments.keySet().removeIf(id -> !allowed.get(id));
+            return new CompiledSelector(kept, keptArguments, allKeys, keys, allChannels, names, globs);
+        }
+
         boolean readsAll() {
             return allKeys || keys.stream().anyMatch(one -> one.isRead && one.isAll);
         }
@@ -134,6 +143,18 @@ public final class Permissions {
                                 .map(CompiledSelector::withoutFirstArguments)
                                 .toList(),
                         false);
+    }
+
+    /**
+     * These permissions without the commands that a ceiling lacks, and with one further command.
+     *
+     * @param ceiling has one selector, which allows all keys and channels and has no first-argument rules
+     */
+    public Permissions limitedTo(Permissions ceiling, Spec granted) {
+        BitSet allowed = ceiling.selectors.getFirst().commands();
+        List<CompiledSelector> limited = (allowsEverything ? ceiling : this)
+                .selectors.stream().map(selector -> selector.limitedTo(allowed, granted)).toList();
+        return new Permissions(ceiling.user, limited, false);
     }
 
     /** Whether a rule names the command, its container or one of its categories. */

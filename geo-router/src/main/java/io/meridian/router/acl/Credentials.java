@@ -318,7 +318,8 @@ public final class Credentials {
                 digest,
                 version,
                 level.or(() -> levelOf(user)),
-                all.database());
+                all.database(),
+                false);
     }
 
     private static Optional<Consistency> levelOf(AclUser user) {
@@ -351,7 +352,19 @@ public final class Credentials {
         return Optional.ofNullable(now.all().get(name))
                 .filter(user ->
                         before.isUnverified() ? accepts(user, before.digest()) : user.createdIndex() == before.born())
-                .map(_ -> access(version, before.digest(), now, before.isUnverified(), name, before.level()));
+                .map(_ -> access(version, before.digest(), now, before.isUnverified(), name, before.level()))
+                .map(renewed -> limitedLike(before, renewed));
+    }
+
+    /** Limits an access to what changes nothing, whatever its user may do, and lets it list keys. */
+    public Access forReadOnlyKey(Access access) {
+        Bytes ceiling = DatabaseUsers.READ_ONLY_KEY.rights(Bytes.of(access.user())).encoded();
+        Spec scan = commands.named("scan").orElseThrow().spec();
+        return access.forReadOnlyKey(access.permissions().limitedTo(commands.permissionsOf(ceiling), scan));
+    }
+
+    private Access limitedLike(Access before, Access now) {
+        return before.isReadOnlyKey() ? forReadOnlyKey(now) : now;
     }
 
     /** Whether the user has another token now. Its other passwords may have been set by whoever had the old one. */
@@ -438,7 +451,7 @@ public final class Credentials {
                 ? openAs(before.databaseId(), before.user())
                         .filter(now -> now.digest().isEmpty())
                 : findIn(before.databaseId(), Bytes.of(before.user()), before.digest(), Optional.empty());
-        return found.filter(now -> !isRotated(before, now.definition()));
+        return found.filter(now -> !isRotated(before, now.definition())).map(now -> limitedLike(before, now));
     }
 
     /**

@@ -52,6 +52,14 @@ final class DatabaseUsers {
     /** The read-only token of a created database is meant for web pages, and must not reveal any key's name. */
     private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey"));
 
+    /**
+     * The most that a read-only API key may run: a reader's commands, and those that only inspect. Its scripts need no
+     * limit of their own, because it can run only read-only ones.
+     */
+    static final AclUser READ_ONLY_KEY = READER.with(rules("-script|kill -function|kill +scan +keys +sort_ro +info"
+            + " +lastsave +monitor +slowlog|get +slowlog|len +client|list +hotkeys|get +config|get"
+            + " +cluster|getkeysinslot +cluster|countkeysinslot"));
+
     private final int id;
     private final boolean isOpen;
     private final AtomicLong version = new AtomicLong();

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param version the version of the database's users and settings at the time of the lookup
  * @param level the user's own consistency level, which overrides the database's defaults
  * @param definition the database's settings at the time of the lookup
+ * @param isReadOnlyKey whether a read-only API key acts as the user, which limits {@code permissions}
  */
 public record Access(
         String user,
@@ -36,7 +37,8 @@ public record Access(
         String digest,
         Version version,
         Optional<Consistency> level,
-        Database definition) {
+        Database definition,
+        boolean isReadOnlyKey) {
     /**
      * A version of one database's users and settings.
      *
@@ -47,6 +49,11 @@ public record Access(
     /** Whether neither the database nor its users have changed since the lookup; cheap enough for every command. */
     public boolean isCurrent() {
         return version.seen >= 0 && version.latest.get() == version.seen;
+    }
+
+    /** This access for a read-only API key, which has other permissions than its user. */
+    public Access forReadOnlyKey(Permissions limited) {
+        return new Access(user, databaseId, limited, rights, isProvisional, isUnverified, born, digest, version, level, definition, true);
     }
 
     /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. */

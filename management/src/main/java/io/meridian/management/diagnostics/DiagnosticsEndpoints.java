@@ -214,7 +214,7 @@ public final class DiagnosticsEndpoints {
         return grant;
     }
 
-    /** A read-only key changes nothing, whatever ACL SETUSER has allowed the read-only user. */
+    /** A read-only key or token changes nothing here, whatever ACL SETUSER has allowed the read-only user. */
     private DataGrant openForChange(ApiCall call, String... command) {
         DataGrant grant = open(call, command);
         if (call.principal().isReadOnly()) {

@@ -18,7 +18,8 @@ import java.util.Optional;
 
 /**
  * Decides as which of a database's users a caller acts: a database's token as its own, a read-only key as the read-only
- * user, and any other caller as the standard user. For endpoints with {@link Permission#USE_DATA}.
+ * user (see {@link Credentials#forReadOnlyKey}), and any other caller as the standard user. For endpoints
+ * with {@link Permission#USE_DATA}.
  */
 public final class DataAccess {
     private final DatabaseLookup lookup;
@@ -70,6 +71,7 @@ public final class DataAccess {
                                 ApiErrors.forbidden("the key is read-only, and the database has no read-only user"))
                 : standardUserOf(database);
         return Lookups.await(() -> credentials.openAs(database.id(), user))
+                .map(access -> call.principal().isReadOnly() ? credentials.forReadOnlyKey(access) : access)
                 .orElseThrow(() -> ApiErrors.forbidden("ACL commands have disabled the database's user '" + user
                         + "': enable it again, or reset the database's tokens"));
     }
