@@ -291,6 +291,31 @@ final class RestMountIT {
     }
 
     @Test
+    void oneDatabasesTokensLeaveRoomForItsOwnersOthers() throws IOException {
+        JsonNode database = alice.create("Public");
+        JsonNode other = alice.create("Private");
+        String rest = restOf(database);
+        alice.post(rest, "['ACL','SETUSER','app','on','>secret','+ping']").ok();
+        ManagementClient app = bearer(alice.post(rest, "['ACL','RESTTOKEN','app','secret']").ok(), "result");
+        List<RawConnection> listeners = new ArrayList<>();
+        try {
+            for (String field : List.of("read_only_rest_token", "rest_token")) {
+                for (int i = 0; i < 16; i++) {
+                    listeners.add(new RawConnection(bearer(database, field)));
+                    assertThat(listeners.getLast().send("GET", rest + "/subscribe/news", "").status()).isEqualTo(200);
+                }
+                bearer(database, field).get(rest + "/ping").fails(429, "a database's user may have 16");
+            }
+            app.get(rest + "/ping").fails(429, "the tokens of one database may have 32");
+            bearer(other, "rest_token").get(restOf(other) + "/ping").ok();
+        } finally {
+            for (RawConnection listener : listeners) {
+                listener.close();
+            }
+        }
+    }
+
+    @Test
     void theFinanceRoleReadsNoData() {
         String team = alice.post("/v2/team", "{'team_name':'Books'}")
                 .ok()

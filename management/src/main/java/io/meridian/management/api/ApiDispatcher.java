@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
+import io.meridian.management.identity.Quota;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.control.common.ControlException;
@@ -88,17 +89,17 @@ public final class ApiDispatcher {
     private Handler accept(Endpoint endpoint, Request head) {
         Logins.Attempt attempt = logins.begin(head);
         return request -> logins.resolve(attempt, request)
-                .thenCompose(caller -> start(caller.quotaName(), () -> handle(endpoint, attempt, caller, request)));
+                .thenCompose(caller -> start(caller.quotas(), () -> handle(endpoint, attempt, caller, request)));
     }
 
-    private CompletableFuture<Response> start(String caller, Supplier<Response> work) {
-        inFlight.enter(caller);
+    private CompletableFuture<Response> start(List<Quota> quotas, Supplier<Response> work) {
+        inFlight.enter(quotas);
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         return work.get();
                     } finally {
-                        inFlight.leave(caller);
+                        inFlight.leave(quotas);
                     }
                 },
                 task -> Thread.ofVirtual().name("management").start(task));
@@ -131,11 +132,11 @@ public final class ApiDispatcher {
 
     /** Counts a takeover as in flight until it ends. */
     private Response counted(Response response, Principal caller) {
-        String name = caller.quotaName();
+        List<Quota> quotas = caller.quotas();
         return response.takeover()
                 .map(takeover -> Response.takenOver(loan -> {
-                    mounted.enter(name);
-                    takeover.start(loan.whenEnded(() -> mounted.leave(name)));
+                    mounted.enter(quotas);
+                    takeover.start(loan.whenEnded(() -> mounted.leave(quotas)));
                 }))
                 .orElse(response);
     }

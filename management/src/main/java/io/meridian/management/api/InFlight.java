@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
+import io.meridian.management.identity.Quota;
+import java.util.List;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,9 +11,8 @@ import java.util.concurrent.TimeUnit;
 /** Limits the requests that are being handled, in all and per caller, so that one caller cannot block the others. */
 final class InFlight {
     static final int TOTAL_MAX = 256;
-    static final int PER_CALLER_MAX = 64;
 
-    private final Map<String, Integer> byCaller = new HashMap<>();
+    private final Map<String, Integer> byQuota = new HashMap<>();
     private final int totalMax;
     private int total;
     private boolean isClosed;
@@ -21,22 +22,24 @@ final class InFlight {
     }
 
     /** Counts a request, or throws. */
-    synchronized void enter(String caller) {
+    synchronized void enter(List<Quota> quotas) {
         if (isClosed) {
             throw ApiErrors.unavailable("the node is stopping");
         }
-        if (byCaller.getOrDefault(caller, 0) >= PER_CALLER_MAX) {
-            throw ApiErrors.tooManyRequests("an account may have " + PER_CALLER_MAX + " requests in flight", 1);
+        for (Quota quota : quotas) {
+            if (byQuota.getOrDefault(quota.name(), 0) >= quota.requestsMax()) {
+                throw ApiErrors.tooManyRequests(quota.holder() + " may have " + quota.requestsMax() + " requests in flight", 1);
+            }
         }
         if (total >= totalMax) {
             throw ApiErrors.unavailable("this node is handling too many requests");
         }
-        byCaller.merge(caller, 1, Integer::sum);
+        quotas.forEach(quota -> byQuota.merge(quota.name(), 1, Integer::sum));
         total++;
     }
 
-    synchronized void leave(String caller) {
-        byCaller.computeIfPresent(caller, (_, count) -> count == 1 ? null : count - 1);
+    synchronized void leave(List<Quota> quotas) {
+        quotas.forEach(quota -> byQuota.computeIfPresent(quota.name(), (_, count) -> count == 1 ? null : count - 1));
         total--;
         notifyAll();
     }
