@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest;
 
+import io.meridian.engine.Errors;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -231,7 +232,8 @@ final class CommandExchange {
     /** Receives a reply. An exception must not reach the caller, which also delivers replies to other clients. */
     private void onReply(int index, Reply reply) {
         try {
-            storeReply(index, reply);
+            boolean isKeyStillValid = connection.isForApiKey() && reply.equals(Errors.TOKEN_ROTATED);
+            storeReply(index, isKeyStillValid ? RestErrors.ACCESS_CHANGED : reply);
             finishIfComplete();
         } catch (RuntimeException failed) {
             connection.closeAfterError(failed);

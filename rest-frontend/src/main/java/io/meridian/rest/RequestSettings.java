@@ -40,12 +40,12 @@ final class RequestSettings {
             return before;
         }
         try {
-            Access now = connection
-                    .server()
-                    .router()
-                    .credentials()
-                    .reopened(before)
-                    .orElseThrow(() -> unauthorized(request.origin(), connection));
+            Optional<Access> reopened = connection.server().router().credentials().reopened(before);
+            if (connection.isForApiKey()) {
+                return reopened.filter(now -> request.origin().refusal(now.database(), now.definition().access()).isEmpty())
+                        .orElseThrow(() -> RestException.of(RestErrors.ACCESS_CHANGED));
+            }
+            Access now = reopened.orElseThrow(() -> unauthorized(request.origin(), connection));
             checkOrigin(now, request.origin(), connection);
             return now;
         } catch (CommandException unavailable) {

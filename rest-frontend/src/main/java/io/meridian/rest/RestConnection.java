@@ -495,6 +495,11 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return admission == null ? "" : admission.actor();
     }
 
+    /** Whether the caller is an account or an operator, rather than one of the database's users. */
+    boolean isForApiKey() {
+        return !actor().isEmpty();
+    }
+
     /** Notifies the wire that a request's commands are about to run. */
     void beforeCommands(RestRequest request) {
         wire.beforeCommands(Objects.requireNonNull(session), request.access().orElseThrow());

@@ -316,6 +316,21 @@ final class RestMountIT {
     }
 
     @Test
+    void aKeyWhoseRequestIsOvertakenByARotationIsToldToRetry() throws IOException {
+        JsonNode database = alice.create("Overtaken");
+        String rest = restOf(database);
+        try (RawConnection client = new RawConnection(alice)) {
+            client.write(client.head("POST", rest, "Expect: 100-continue\r\nContent-Length: 6"));
+            assertThat(client.read().status()).isEqualTo(100);
+            alice.post("/v2/redis/reset-password/" + idOf(database), "").ok();
+            client.write("INCR n");
+
+            assertThat(client.read().status()).isEqualTo(503);
+        }
+        assertThat(result(alice.get(rest + "/incr/n"))).isEqualTo("1");
+    }
+
+    @Test
     void theFinanceRoleReadsNoData() {
         String team = alice.post("/v2/team", "{'team_name':'Books'}")
                 .ok()

@@ -10,6 +10,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 public final class RestErrors {
     public static final Reply.Failure UNAUTHORIZED = new Reply.Failure("WRONGPASS invalid or missing auth token. See"
             + " https://docs.upstash.com/redis/troubleshooting/http_unauthorized for details.");
+    /** Replaces a token's refusal for an API key, which is still valid and so must not get status 401. */
+    public static final Reply.Failure ACCESS_CHANGED = FailureKind.TRYAGAIN.failure(
+            "the database's tokens, users or allow-list changed during the request: send it again");
+
     public static final String NEEDS_SIGNATURE = "NOAUTH this database accepts only signed REST requests";
     public static final String NULL_ARGUMENT = "ERR null args are not supported";
     public static final String NOT_BASE64 =
