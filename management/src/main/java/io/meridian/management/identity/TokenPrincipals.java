@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.engine.Args;
 import io.meridian.control.catalog.ManagedDatabases;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
@@ -33,6 +34,6 @@ public final class TokenPrincipals {
                 TeamRole.DEV,
                 database.users().stream().anyMatch(user -> user.name().equals(access.user()) && user.isReadOnly()),
                 "DATABASE_TOKEN",
-                Optional.of(new Principal.Token(databases.uuidOf(database), access)));
+                Optional.of(new Principal.Token(databases.uuidOf(database), access, credentials.mayRun(access, Args.of("INFO")))));
     }
 }

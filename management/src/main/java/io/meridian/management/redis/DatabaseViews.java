@@ -139,8 +139,9 @@ public final class DatabaseViews {
                 .mergeFrom(record.getLimits())
                 .build();
         String linearizable = Consistency.LINEARIZABLE.text();
-        // A read-only token may be public, and its owner's name and address are not.
-        String owner = caller.token().isPresent() ? "" : record.getOwner();
+        // A read-only token may be public, and the owner, the budget and the allow-list are not.
+        boolean isToken = caller.token().isPresent();
+        String owner = isToken ? "" : record.getOwner();
         String policy = record.getEvictionPolicy();
         return new RedisDatabase(
                 record.getUuid(),
@@ -162,7 +163,7 @@ public final class DatabaseViews {
                 standard.token(),
                 readOnly.token(),
                 TimeUnit.MILLISECONDS.toSeconds(record.getCreatedMillis()),
-                record.getBudget(),
+                isToken ? 0 : record.getBudget(),
                 states.replicas(record),
                 limits.getConnections(),
                 limits.getRequestBytes(),
@@ -184,7 +185,7 @@ public final class DatabaseViews {
                 Echoed.flag(record, Echoed.PROD_PACK, false),
                 record.getDailyBackup(),
                 Echoed.flag(record, Echoed.MULTIZONE, false),
-                record.getAllowedIpsList(),
+                isToken ? List.of() : record.getAllowedIpsList(),
                 "true",
                 "true",
                 "true",

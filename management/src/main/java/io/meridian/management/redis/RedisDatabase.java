@@ -41,7 +41,7 @@ public record RedisDatabase(
         @Doc("The standard token.") @Nullable String restToken,
         @Nullable String readOnlyRestToken,
         @Doc("Unix time in seconds.") long creationTime,
-        @Doc("Per month; 0 for none.") long budget,
+        @Doc("Per month; 0 for none, and for a database's token.") long budget,
 
         @Doc("How many nodes have a replica of its main group.")
         int replicas,
@@ -76,7 +76,7 @@ public record RedisDatabase(
         @Doc("Has no effect.") boolean prodPackEnabled,
         boolean dailyBackupEnabled,
         @Doc("Has no effect.") boolean multizone,
-        List<String> allowedIpRanges,
+        @Doc("Empty for none, and for a database's token.") List<String> allowedIpRanges,
         String dbAclEnabled,
         String dbAclDefaultUserStatus,
         String prometheusEnabled,
