@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.doctor;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -45,6 +47,7 @@ public final class Doctor {
     private final String version;
     private final RecentAudit audit;
     private final Checks checks = new Checks();
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
     // Null while the node starts or stops.
     private volatile @Nullable StoreHealth attached;
@@ -71,7 +74,13 @@ public final class Doctor {
      * @param name completes the phrase "the check of"
      */
     public void check(String name, Check check) {
-        checks.add(name, check);
+        checks.add(name, skipped.contains(name) ? List::of : check);
+    }
+
+    /** Turns a check off for good, whether or not it is registered yet. */
+    public void skip(String name) {
+        skipped.add(name);
+        checks.add(name, List::of);
     }
 
     /**

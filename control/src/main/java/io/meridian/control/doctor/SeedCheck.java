@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Checks that a node could find its cluster after losing its disk, when it knows only the configured seeds. */
 public final class SeedCheck {
+    /** The name under which {@link #bootstrap} is registered. */
+    public static final String BOOTSTRAP = "bootstrap";
+
     private static final String CHECK = "few-seeds";
     private static final String REMEDY =
             "List the cluster's current nodes under 'regions' in its configuration. That takes effect at its "

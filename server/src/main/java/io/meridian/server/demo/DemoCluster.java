@@ -169,6 +169,8 @@ public final class DemoCluster implements AutoCloseable {
 
     private Member startNode(NodeConfig config) throws StartException {
         Member member = new Member(config.region().name(), config.node().name(), Node.start(config, shared));
+        // Nobody could follow its advice: each start rewrites the configurations.
+        member.node().skipBootstrapCheck();
         Map<String, Member> more = new LinkedHashMap<>(members);
         more.put(member.name(), member);
         members = more;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.backup.Backups;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.controller.Discovery;
@@ -461,6 +462,11 @@ public final class Node implements AutoCloseable {
         } catch (StoreException e) {
             throw new StartException(ExitCode.IO, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Stops the doctor from recommending {@code initial-cluster-state: existing}. */
+    public void skipBootstrapCheck() {
+        doctor.skip(SeedCheck.BOOTSTRAP);
     }
 
     private void requireHeap(long heapBytes) throws StartException {

@@ -51,7 +51,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));
         doctor.check(
-                "bootstrap",
+                SeedCheck.BOOTSTRAP,
                 () -> SeedCheck.bootstrap(
                         config.control(), serving.topology(), serving.metadata().isFixed()));
         doctor.check("incarnations", serving.metadata().incarnations()::findings);
