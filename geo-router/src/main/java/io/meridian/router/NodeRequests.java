@@ -18,7 +18,7 @@ import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.UsageRequest;
 import io.meridian.router.common.NodeContext;
-import io.meridian.router.diagnostics.NodeDiagnostics;
+import io.meridian.router.diagnostics.NodeInspector;
 import io.meridian.router.peer.NodeCalls;
 import io.meridian.router.peer.ProcessWatch;
 import io.meridian.router.peer.ReadReports;
@@ -38,7 +38,7 @@ public final class NodeRequests implements NodeCalls.Handler {
     private final NodeContext context;
     private final RouteTable routeTable;
     private final Sessions sessions;
-    private final NodeDiagnostics diagnostics;
+    private final NodeInspector diagnostics;
     private final long processId;
     private final SubscriberReports subscriberReports;
     private final SubscriberLiveness subscriberLiveness;
@@ -54,7 +54,7 @@ public final class NodeRequests implements NodeCalls.Handler {
             NodeContext context,
             RouteTable routeTable,
             Sessions sessions,
-            NodeDiagnostics diagnostics,
+            NodeInspector diagnostics,
             NodeCalls calls,
             SubscriberReports subscriberReports,
             long processId) {

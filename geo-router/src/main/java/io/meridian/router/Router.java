@@ -17,8 +17,8 @@ import io.meridian.router.acl.UsersFromLeader;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RequestBudget;
-import io.meridian.router.diagnostics.ClusterDiagnostics;
-import io.meridian.router.diagnostics.NodeDiagnostics;
+import io.meridian.router.diagnostics.DatabaseInspector;
+import io.meridian.router.diagnostics.NodeInspector;
 import io.meridian.router.feed.FeedSender;
 import io.meridian.router.feed.RemoteReplicas;
 import io.meridian.router.local.BlockedClients;
@@ -78,7 +78,7 @@ public final class Router {
     private final Metering metering;
     private final NodeTraffic traffic = new NodeTraffic();
     private final NodeRequests nodeRequests;
-    private final ClusterDiagnostics diagnostics;
+    private final DatabaseInspector diagnostics;
 
     /**
      * The request settings of this node.
@@ -174,8 +174,8 @@ public final class Router {
         this.usersFromLeader = new UsersFromLeader(context, credentials.users(), layouts, peers);
         this.metering = new Metering(context, catalog, layouts, peers, quotas, traffic, processId);
         Monitors monitors = new Monitors(context);
-        NodeDiagnostics local = new NodeDiagnostics(context, counters.slowLog(), monitors, sessions::of);
-        this.diagnostics = new ClusterDiagnostics(context, local, peers::call);
+        NodeInspector local = new NodeInspector(context, counters.slowLog(), monitors, sessions::of);
+        this.diagnostics = new DatabaseInspector(context, local, peers::call);
         this.nodeRequests = new NodeRequests(context, routeTable, sessions, local, peers::call, reports, reporterId);
         this.parts = new NodeParts(
                 context,
@@ -290,7 +290,7 @@ public final class Router {
         return nodeRequests;
     }
 
-    public ClusterDiagnostics diagnostics() {
+    public DatabaseInspector diagnostics() {
         return diagnostics;
     }
 

@@ -95,6 +95,7 @@ final class ClusterApiIT {
         });
         root.get(AUDIT + "?kind=other").fails(400, "'kind'");
         root.get(AUDIT + "?limit=0").fails(400, "from 1 to 500");
+        root.get(AUDIT + "?limit=x").fails(400, "from 1 to 500");
         root.get(AUDIT + "?limit=501").fails(400, "from 1 to 500");
     }
 

@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link io.meridian.control.doctor.Doctor}. A {@link io.meridian.control.doctor.Check} finds problems on
  * one node; {@code Diagnosis} and {@code UpgradeStatus} combine the reports of all nodes. {@link
- * io.meridian.control.doctor.ClusterMonitor} collects the same reports for the management API.
+ * io.meridian.control.doctor.ClusterPoller} collects the same reports for the management API.
  */
 @NullMarked
 package io.meridian.control.doctor;

@@ -26,7 +26,7 @@ public final class MergedMonitor implements AutoCloseable {
     /** The delay after a failed poll. A node of an earlier release logs each request that it rejects. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final ClusterDiagnostics cluster;
+    private final DatabaseInspector cluster;
     private final Environment environment;
     private final InspectRequest poll;
     private final Map<String, Source> sources = new TreeMap<>();
@@ -69,13 +69,13 @@ public final class MergedMonitor implements AutoCloseable {
         }
     }
 
-    MergedMonitor(ClusterDiagnostics cluster, Environment environment, InspectRequest poll) {
+    MergedMonitor(DatabaseInspector cluster, Environment environment, InspectRequest poll) {
         this.cluster = cluster;
         this.environment = environment;
         this.poll = poll;
     }
 
-    /** Polls the nodes, and blocks for a fifth of a second. Call it again at once, or the leases end. */
+    /** Polls the nodes, and blocks for a fifth of a second. Call it again at once, or the leases expire. */
     public Batch next() throws InterruptedException {
         List<String> nodes = cluster.nodes();
         sources.keySet().retainAll(nodes);
@@ -123,7 +123,7 @@ public final class MergedMonitor implements AutoCloseable {
     /** Closes the taps without waiting. One that this does not reach closes when its lease ends. */
     @Override
     public void close() {
-        InspectRequest close = ClusterDiagnostics.about(poll.getDatabase())
+        InspectRequest close = DatabaseInspector.about(poll.getDatabase())
                 .setClose(poll.getMonitor().getTap())
                 .build();
         var _ = Broadcast.send(cluster.nodes(), node -> cluster.ask(node, close));

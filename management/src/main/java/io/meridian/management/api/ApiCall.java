@@ -90,11 +90,16 @@ public final class ApiCall {
 
     /** A parameter of the query that counts something. */
     public int count(String name, int defaultValue) {
-        Optional<String> text = query(name);
-        if (text.filter(digits -> !digits.matches("[0-9]{1,9}")).isPresent()) {
-            throw ApiErrors.invalid("the parameter '" + name + "' must be a whole number from 0 to 999999999");
+        return count(name, defaultValue, 0, 999_999_999);
+    }
+
+    /** The same within a range, which includes both ends. */
+    public int count(String name, int defaultValue, int min, int max) {
+        Optional<Integer> given = query(name).map(text -> text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1);
+        if (given.filter(value -> value < min || value > max).isPresent()) {
+            throw ApiErrors.invalid("the parameter '" + name + "' must be a whole number from " + min + " to " + max);
         }
-        return text.map(Integer::parseInt).orElse(defaultValue);
+        return given.orElse(defaultValue);
     }
 
     public Optional<String> header(String name) {

@@ -2,8 +2,8 @@
 package io.meridian.management.cluster;
 
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.controller.ChangeMonitor;
-import io.meridian.control.doctor.ClusterMonitor;
+import io.meridian.control.controller.ChangeProgress;
+import io.meridian.control.doctor.ClusterPoller;
 import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.placement.Locations;
 import io.meridian.management.api.ApiCall;
@@ -20,19 +20,19 @@ public final class ClusterEndpoints {
     private static final List<String> AUDIT_KINDS = List.of("order", "command", "login");
     private static final int AUDIT_LINES_DEFAULT = 100;
 
-    private final ClusterMonitor monitor;
-    private final ChangeMonitor changes;
+    private final ClusterPoller poller;
+    private final ChangeProgress changes;
     private final Catalog catalog;
     private final DatabaseRecords records;
     private final Locations locations;
 
     public ClusterEndpoints(
-            ClusterMonitor monitor,
-            ChangeMonitor changes,
+            ClusterPoller poller,
+            ChangeProgress changes,
             Catalog catalog,
             DatabaseRecords records,
             Locations locations) {
-        this.monitor = monitor;
+        this.poller = poller;
         this.changes = changes;
         this.catalog = catalog;
         this.records = records;
@@ -42,15 +42,15 @@ public final class ClusterEndpoints {
     public List<Endpoint> all() {
         return List.of(
                 route("getClusterStatus", "status", "Shows the regions, nodes, groups and replicas.")
-                        .returns(ClusterStatus.class, _ -> ClusterStatus.of(monitor.self(), monitor.status())),
+                        .returns(ClusterStatus.class, _ -> ClusterStatus.of(poller.self(), poller.status())),
                 route("runDoctor", "doctor", "Runs the doctor's checks on all nodes, which takes seconds.")
-                        .returns(DoctorReport.class, call -> DoctorReport.of(monitor.examine(), isAdmin(call))),
+                        .returns(DoctorReport.class, call -> DoctorReport.of(poller.examine(), isAdmin(call))),
                 route("getClusterMoves", "moves", "Shows the running and queued moves and changes.")
                         .returns(
                                 ClusterMoves.class,
                                 _ -> ClusterMoves.of(changes.progress(), catalog, records, locations)),
                 route("getClusterAudit", "audit", "Merges the latest lines of the nodes' audit logs. Role admin only.")
-                        .query("kind", "One of " + String.join(", ", AUDIT_KINDS) + "; all by default.")
+                        .query("kind", "order (an admin operation or API change), command or login; all by default.")
                         .query(
                                 "limit",
                                 "From 1 to " + RecentAudit.LINES_MAX + "; " + AUDIT_LINES_DEFAULT + " by default.")
@@ -74,12 +74,9 @@ public final class ClusterEndpoints {
         if (!kind.isEmpty() && !AUDIT_KINDS.contains(kind)) {
             throw ApiErrors.invalid("the parameter 'kind' must be one of " + String.join(", ", AUDIT_KINDS));
         }
-        int limit = call.count("limit", AUDIT_LINES_DEFAULT);
-        if (limit < 1 || limit > RecentAudit.LINES_MAX) {
-            throw ApiErrors.invalid("the parameter 'limit' must be from 1 to " + RecentAudit.LINES_MAX);
-        }
+        int limit = call.count("limit", AUDIT_LINES_DEFAULT, 1, RecentAudit.LINES_MAX);
         return ClusterAudit.of(
-                monitor.audit(
+                poller.audit(
                         AuditRequest.newBuilder().setKind(kind).setLimit(limit).build()),
                 limit);
     }

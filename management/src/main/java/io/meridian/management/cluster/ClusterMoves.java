@@ -2,7 +2,7 @@
 package io.meridian.management.cluster;
 
 import io.meridian.control.catalog.DatabaseRecords;
-import io.meridian.control.controller.ChangeMonitor;
+import io.meridian.control.controller.ChangeProgress;
 import io.meridian.control.placement.Locations;
 import io.meridian.management.json.Doc;
 import io.meridian.metadata.Catalog;
@@ -81,7 +81,7 @@ record ClusterMoves(
     record DatabasePlacement(String home, List<String> readRegions, boolean dedicated) {}
 
     static ClusterMoves of(
-            ChangeMonitor.Progress progress, Catalog catalog, DatabaseRecords records, Locations locations) {
+            ChangeProgress.Progress progress, Catalog catalog, DatabaseRecords records, Locations locations) {
         Change change = progress.topology().record().getChange();
         Optional<MoveRecord> move = progress.topology().move();
         boolean isMove = move.map(MoveRecord::getDescription).equals(Optional.of(change.getDescription()));
@@ -104,7 +104,7 @@ record ClusterMoves(
                 progress.unresponsive());
     }
 
-    private static RunningMove moveOf(MoveRecord move, ChangeMonitor.Progress progress, Catalog catalog) {
+    private static RunningMove moveOf(MoveRecord move, ChangeProgress.Progress progress, Catalog catalog) {
         MoveProgress step = progress.move().orElse(MoveProgress.getDefaultInstance());
         return new RunningMove(
                 move.getDescription(),
@@ -119,7 +119,7 @@ record ClusterMoves(
     }
 
     /** The last step records the change as complete. */
-    private static RunningChange changeOf(Change change, ChangeMonitor.Progress progress) {
+    private static RunningChange changeOf(Change change, ChangeProgress.Progress progress) {
         return new RunningChange(
                 change.getDescription(),
                 progress.awaited(),

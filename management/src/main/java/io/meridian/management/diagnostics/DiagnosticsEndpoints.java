@@ -17,8 +17,8 @@ import io.meridian.management.redis.DataGrant;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.common.Access;
-import io.meridian.router.diagnostics.ClusterDiagnostics;
-import io.meridian.router.diagnostics.ClusterDiagnostics.Answers;
+import io.meridian.router.diagnostics.DatabaseInspector;
+import io.meridian.router.diagnostics.DatabaseInspector.Answers;
 import io.meridian.router.diagnostics.MergedMonitor;
 import io.meridian.router.listener.ClientPort;
 import io.netty.handler.codec.http.HttpMethod;
@@ -44,7 +44,7 @@ public final class DiagnosticsEndpoints {
     private static final int SEARCH_CHARS_MAX = 200;
 
     private final DataAccess dataAccess;
-    private final ClusterDiagnostics diagnostics;
+    private final DatabaseInspector diagnostics;
     private final CommandTable commands;
     private final Audit audit;
 
@@ -61,7 +61,7 @@ public final class DiagnosticsEndpoints {
 
     /** @param audit the node's audit log */
     public DiagnosticsEndpoints(
-            DataAccess dataAccess, ClusterDiagnostics diagnostics, CommandTable commands, Audit audit) {
+            DataAccess dataAccess, DatabaseInspector diagnostics, CommandTable commands, Audit audit) {
         this.dataAccess = dataAccess;
         this.diagnostics = diagnostics;
         this.commands = commands;
@@ -103,21 +103,11 @@ public final class DiagnosticsEndpoints {
         return "From 1 to " + max + "; the default is " + defaultValue + ".";
     }
 
-    private static int count(ApiCall call, String name, int defaultValue, int max) {
-        Optional<String> text = call.query(name);
-        int value = text.map(digits -> digits.matches("[0-9]{1,9}") ? Integer.parseInt(digits) : 0)
-                .orElse(defaultValue);
-        if (value < 1 || value > max) {
-            throw ApiErrors.invalid("the parameter '" + name + "' must be a whole number from 1 to " + max);
-        }
-        return value;
-    }
-
     // ---------------------------------------------------------------- handlers
 
     private SlowCommands slowLog(ApiCall call) {
         Access access = open(call, "SLOWLOG", "GET").access();
-        int limit = count(call, "limit", LIST_DEFAULT, LIST_MAX);
+        int limit = call.count("limit", LIST_DEFAULT, 1, LIST_MAX);
         return SlowCommands.of(
                 diagnostics.slowLog(access.databaseId(), access.definition().isManaged(), limit), limit);
     }
@@ -132,7 +122,7 @@ public final class DiagnosticsEndpoints {
 
     private ConnectedClients clients(ApiCall call) {
         Access access = open(call, "CLIENT", "LIST").access();
-        int limit = count(call, "limit", LIST_DEFAULT, LIST_MAX);
+        int limit = call.count("limit", LIST_DEFAULT, 1, LIST_MAX);
         String search = call.query("search").orElse("");
         if (search.length() > SEARCH_CHARS_MAX) {
             throw ApiErrors.invalid("the parameter 'search' may have " + SEARCH_CHARS_MAX + " characters");
@@ -179,8 +169,8 @@ public final class DiagnosticsEndpoints {
 
     private HotKeySample hotKeys(ApiCall call) {
         DataGrant grant = open(call, "HOTKEYS", "GET");
-        int seconds = count(call, "seconds", SECONDS_DEFAULT, SECONDS_MAX);
-        int limit = count(call, "limit", KEYS_DEFAULT, KEYS_MAX);
+        int seconds = call.count("seconds", SECONDS_DEFAULT, 1, SECONDS_MAX);
+        int limit = call.count("limit", KEYS_DEFAULT, 1, KEYS_MAX);
         Answers answers;
         try {
             answers = diagnostics
@@ -199,7 +189,7 @@ public final class DiagnosticsEndpoints {
     private static HttpException tooManyTaps() {
         return ApiErrors.tooManyRequests(
                 "too many monitors and samples are running; one owner's databases may have "
-                        + ClusterDiagnostics.TAPS_PER_OWNER_MAX + ". Close one, or try again later",
+                        + DatabaseInspector.TAPS_PER_OWNER_MAX + ". Close one, or try again later",
                 5);
     }
 

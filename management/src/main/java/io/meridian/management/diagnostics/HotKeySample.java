@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.meridian.management.json.Doc;
 import io.meridian.proto.InspectReply;
 import io.meridian.proto.InspectReply.KeyCount;
-import io.meridian.router.diagnostics.ClusterDiagnostics.Answers;
+import io.meridian.router.diagnostics.DatabaseInspector.Answers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

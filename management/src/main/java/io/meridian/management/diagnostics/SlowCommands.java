@@ -3,7 +3,7 @@ package io.meridian.management.diagnostics;
 
 import io.meridian.management.json.Doc;
 import io.meridian.proto.ObservedCommand;
-import io.meridian.router.diagnostics.ClusterDiagnostics.Answers;
+import io.meridian.router.diagnostics.DatabaseInspector.Answers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,8 +3,8 @@ package io.meridian.server.node;
 
 import io.meridian.console.ConsoleSite;
 import io.meridian.control.backup.database.DatabaseBackups;
-import io.meridian.control.controller.ChangeMonitor;
-import io.meridian.control.doctor.ClusterMonitor;
+import io.meridian.control.controller.ChangeProgress;
+import io.meridian.control.doctor.ClusterPoller;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
@@ -63,7 +63,7 @@ final class ConsoleListener implements AutoCloseable {
     private final Optional<Certificates> certificates;
     private final ManagementApi api;
     private final RestMount rest;
-    private final ClusterMonitor monitor;
+    private final ClusterPoller poller;
     // Confined to the listener's event loop.
     private final Map<String, Integer> connectionsByClient = new HashMap<>();
     private final HttpListener listener;
@@ -100,10 +100,10 @@ final class ConsoleListener implements AutoCloseable {
         // The endpoints of further subjects.
         List<Endpoint> endpoints = new ArrayList<>(
                 new BackupEndpoints(api.lookup(), serving.catalog().databases(), backups).all());
-        this.monitor = new ClusterMonitor(doctor, serving.store(), serving::topology);
+        this.poller = new ClusterPoller(doctor, serving.store(), serving::topology);
         endpoints.addAll(new ClusterEndpoints(
-                        monitor,
-                        new ChangeMonitor(serving.metadata()),
+                        poller,
+                        new ChangeProgress(serving.metadata()),
                         serving.router().catalog(),
                         serving.catalog().databases().records(),
                         serving.placement().locations())
@@ -186,7 +186,7 @@ final class ConsoleListener implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             listener.stopServing();
-            monitor.close();
+            poller.close();
         }
     }
 }

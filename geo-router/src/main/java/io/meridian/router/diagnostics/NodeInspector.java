@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** Answers for this node's part of {@link ClusterDiagnostics}, whichever node asks. Safe for any thread. */
-public final class NodeDiagnostics {
+/** Answers for this node's part of {@link DatabaseInspector}, whichever node asks. Safe for any thread. */
+public final class NodeInspector {
     /** A list ends once it has reached this size, whatever its limit. */
     private static final int LIST_BYTES_MAX = 512 << 10;
 
@@ -36,7 +36,7 @@ public final class NodeDiagnostics {
     private final TapLeases taps;
 
     /** @param clientsOf a database's clients on this node */
-    public NodeDiagnostics(
+    public NodeInspector(
             NodeContext context, SlowLog slowLog, Monitors monitors, IntFunction<NodeClients> clientsOf) {
         this.context = context;
         this.environment = context.environment();

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reports the progress of a move or topology change. It asks other nodes only while one runs. Thread-safe. */
-public final class ChangeMonitor {
+public final class ChangeProgress {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final MetadataLoader loader;
     private final SharedRun<Progress> progress = new SharedRun<>(this::collect);
 
     /**
-     * The progress of what a topology has in progress.
+     * The progress of a topology's running move and change.
      *
      * @param move empty if there is no move, or no responding node is carrying it out
      * @param awaited what the topology change still waits for, one line each
      * @param steps how many conditions the change has in all
-     * @param unresponsive the nodes that were asked in vain
+     * @param unresponsive the nodes that did not answer
      */
     public record Progress(
             Topology topology,
@@ -33,7 +33,7 @@ public final class ChangeMonitor {
             int steps,
             List<String> unresponsive) {}
 
-    public ChangeMonitor(MetadataLoader loader) {
+    public ChangeProgress(MetadataLoader loader) {
         this.loader = loader;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Asks all nodes for their state on behalf of callers that poll. It needs no leader, and keeps its connections open
  * from their first use. Thread-safe; its methods block.
  */
-public final class ClusterMonitor implements AutoCloseable {
+public final class ClusterPoller implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     /** Allows for an intercontinental TLS handshake as well. */
     private static final Duration CONNECTING_TIMEOUT = Duration.ofSeconds(2);
@@ -40,7 +40,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final SharedRun<ClusterDiagnostics> examination;
     private volatile long usedNanos = System.nanoTime() - IDLE.toNanos();
 
-    public ClusterMonitor(Doctor doctor, Store store, Supplier<Topology> topology) {
+    public ClusterPoller(Doctor doctor, Store store, Supplier<Topology> topology) {
         StoreHealth vitals = new StoreHealth(store);
         this.doctor = doctor;
         this.topology = topology;

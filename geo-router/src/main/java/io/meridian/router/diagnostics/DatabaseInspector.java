@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Asks all nodes, including this one, about one database. The caller must have checked permissions. Safe for any
  * thread, but the methods block.
  */
-public final class ClusterDiagnostics {
+public final class DatabaseInspector {
     /** The limit on the monitors and samples of one owner's databases. */
     public static final int TAPS_PER_OWNER_MAX = TapLeases.TAPS_PER_OWNER_MAX;
 
@@ -34,7 +34,7 @@ public final class ClusterDiagnostics {
     static final int LEASE_MILLIS = 5_000;
 
     private final NodeContext context;
-    private final NodeDiagnostics local;
+    private final NodeInspector local;
     private final NodeCalls calls;
 
     /**
@@ -48,14 +48,14 @@ public final class ClusterDiagnostics {
         }
     }
 
-    public ClusterDiagnostics(NodeContext context, NodeDiagnostics local, NodeCalls calls) {
+    public DatabaseInspector(NodeContext context, NodeInspector local, NodeCalls calls) {
         this.context = context;
         this.local = local;
         this.calls = calls;
     }
 
     /** This node's part. */
-    public NodeDiagnostics local() {
+    public NodeInspector local() {
         return local;
     }
 
@@ -146,7 +146,7 @@ public final class ClusterDiagnostics {
         // Parsed on another thread, because the one that receives it also receives the replies to forwarded writes.
         return context.environment()
                 .orTimeout(calls.call(node, remote), TIMEOUT_MILLIS)
-                .thenApplyAsync(ClusterDiagnostics::parse, context.environment()::runInBackground);
+                .thenApplyAsync(DatabaseInspector::parse, context.environment()::runInBackground);
     }
 
     private static InspectReply parse(Reply reply) {
