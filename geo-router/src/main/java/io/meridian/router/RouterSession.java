@@ -361,7 +361,7 @@ public final class RouterSession implements Session {
      *
      * @return the number of commands still unanswered; 0 for a session of another loop
      */
-    int abortWaits(LoopContext of) {
+    public int abortWaits(LoopContext of) {
         if (of != loopContext) {
             return 0;
         }

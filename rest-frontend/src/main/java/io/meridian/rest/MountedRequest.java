@@ -131,6 +131,7 @@ final class MountedRequest extends ChannelInboundHandlerAdapter {
             connection.kill();
         } else if (isStopping.getAsBoolean()) {
             server.eventStreams(loan.input().executor()).endAll();
+            connection.abortWaits(server.router().loopContext(loan.input().channel().eventLoop()));
         }
     }
 

@@ -495,6 +495,13 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return admission == null ? "" : admission.actor();
     }
 
+    /** Answers a blocked command, because the node is stopping. */
+    void abortWaits(LoopContext loop) {
+        if (session != null) {
+            var _ = session.abortWaits(loop);
+        }
+    }
+
     /** Whether the caller is an account or an operator, rather than one of the database's users. */
     boolean isForApiKey() {
         return !actor().isEmpty();

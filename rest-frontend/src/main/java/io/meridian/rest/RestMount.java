@@ -31,7 +31,7 @@ public final class RestMount {
         };
     }
 
-    /** Ends all event streams, and soon any that start later, because the node is stopping. */
+    /** Ends all event streams, and soon any later ones and all blocked commands, because the node is stopping. */
     public void endEventStreams() {
         isStopping = true;
         loops.forEach(loop -> server.eventStreams(loop).endAll());

@@ -191,14 +191,24 @@ final class RestMountIT {
 
     @Test
     @Tag("long")
-    void aStoppingNodeEndsItsEventStreamsWithAReason() throws IOException, StartException {
-        String rest = restOf(alice.create("Stopped"));
-        try (RawConnection listener = new RawConnection(alice)) {
+    void aStoppingNodeEndsItsEventStreamsAndBlockedCommandsWithAReason() throws IOException, StartException {
+        JsonNode database = alice.create("Stopped");
+        String rest = restOf(database);
+        try (RawConnection listener = new RawConnection(alice); RawConnection monitor = new RawConnection(alice); RawConnection blocked = new RawConnection(alice)) {
+            blocked.write(blocked.request("GET", rest + "/blpop/jobs/0", ""));
+            Await.until("it blocks", () -> result(alice.get(rest + "/info/clients")).contains("blocked_clients:1"));
+            assertThat(monitor.send("GET", pathOf(database) + "/monitor", "").status()).isEqualTo(200);
             listener.send("GET", rest + "/subscribe/news", "");
             assertThat(listener.event()).isEqualTo("data: subscribe,news,1");
             cluster.stop("us-1");
 
             assertThat(listener.event()).contains("this node is stopping");
+            assertThat(blocked.read().body()).contains("the blocked command had no effect");
+            String event = monitor.event();
+            while (!event.contains("event: error")) {
+                event = monitor.event();
+            }
+            assertThat(event).contains("the node is stopping");
         } finally {
             cluster.ensureRunning("us-1");
             cluster.awaitServing();

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.diagnostics;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Denial;
@@ -42,11 +46,14 @@ public final class DiagnosticsEndpoints {
     private static final int SECONDS_DEFAULT = 3;
     private static final int SECONDS_MAX = 10;
     private static final int SEARCH_CHARS_MAX = 200;
+    private static final long STOP_SECONDS_MAX = 1;
 
     private final DataAccess dataAccess;
     private final DatabaseInspector diagnostics;
     private final CommandTable commands;
     private final Audit audit;
+    private final Set<CompletableFuture<Void>> openMonitors = ConcurrentHashMap.newKeySet();
+    private volatile boolean isStopping;
 
     /** The result of a reset. */
     public record SlowLogReset(
@@ -93,6 +100,14 @@ public final class DiagnosticsEndpoints {
                         .query("seconds", range(SECONDS_DEFAULT, SECONDS_MAX))
                         .query("limit", range(KEYS_DEFAULT, KEYS_MAX))
                         .returns(HotKeySample.class, this::hotKeys));
+    }
+
+    /** Ends all monitors because the node is stopping, and waits briefly until their clients have been told. */
+    public void endMonitors() {
+        isStopping = true;
+        CompletableFuture.allOf(openMonitors.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, STOP_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     private static Endpoint.Builder named(String name, String summary) {
@@ -164,7 +179,10 @@ public final class DiagnosticsEndpoints {
         record(call, grant, "MONITOR", AuditEvent.Result.DONE);
         // Otherwise nginx holds the events back.
         call.responseHeader("X-Accel-Buffering", "no");
-        return Response.stream(EVENT_STREAM, MonitorStream.start(monitor, () -> mayStillRun(grant, "MONITOR")));
+        EventOutbox events = MonitorStream.start(monitor, () -> mayStillRun(grant, "MONITOR"), () -> isStopping);
+        openMonitors.add(events.closed());
+        var _ = events.closed().thenRun(() -> openMonitors.remove(events.closed()));
+        return Response.stream(EVENT_STREAM, events);
     }
 
     private HotKeySample hotKeys(ApiCall call) {

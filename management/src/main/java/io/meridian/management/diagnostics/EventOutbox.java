@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class EventOutbox implements BodyStream {
     static final int BYTES_MAX = 256 << 10;
 
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
     // All guarded by the monitor.
     private final Queue<byte[]> events = new ArrayDeque<>();
     private @Nullable CompletableFuture<Optional<byte[]>> reader;
@@ -61,5 +63,11 @@ final class EventOutbox implements BodyStream {
     public synchronized void close() {
         isEnded = true;
         events.clear();
+        closed.complete(null);
+    }
+
+    /** Completes once the response has ended, or its client has left. */
+    CompletableFuture<Void> closed() {
+        return closed;
     }
 }

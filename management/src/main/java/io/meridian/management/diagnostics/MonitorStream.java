@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.diagnostics;
 
-import io.meridian.http.BodyStream;
 import io.meridian.management.json.Json;
 import io.meridian.router.diagnostics.MergedMonitor;
 import io.meridian.router.diagnostics.MergedMonitor.Batch;
@@ -21,10 +20,12 @@ import org.slf4j.LoggerFactory;
 final class MonitorStream {
     private static final Logger LOG = LoggerFactory.getLogger(MonitorStream.class);
 
+    private static final String STOPPING = "the node is stopping";
     private static final long KEEPALIVE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final MergedMonitor monitor;
     private final BooleanSupplier isPermitted;
+    private final BooleanSupplier isStopping;
     private final EventOutbox outbox = new EventOutbox();
 
     /** The data of one event; {@code dropped} counts the commands that were lost since the previous one. */
@@ -42,14 +43,15 @@ final class MonitorStream {
         }
     }
 
-    private MonitorStream(MergedMonitor monitor, BooleanSupplier isPermitted) {
+    private MonitorStream(MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping) {
         this.monitor = monitor;
         this.isPermitted = isPermitted;
+        this.isStopping = isStopping;
     }
 
-    /** Streams until the body is closed or the permission ends, and then closes the monitor. */
-    static BodyStream start(MergedMonitor monitor, BooleanSupplier isPermitted) {
-        MonitorStream stream = new MonitorStream(monitor, isPermitted);
+    /** Streams until the body is closed, the permission ends or the node stops, and then closes the monitor. */
+    static EventOutbox start(MergedMonitor monitor, BooleanSupplier isPermitted, BooleanSupplier isStopping) {
+        MonitorStream stream = new MonitorStream(monitor, isPermitted, isStopping);
         Thread.ofVirtual().name("monitor").start(stream::run);
         return stream.outbox;
     }
@@ -58,7 +60,7 @@ final class MonitorStream {
         try (monitor) {
             relay();
         } catch (InterruptedException _) {
-            end("the node is stopping");
+            end(STOPPING);
         } catch (RuntimeException failure) {
             LOG.error("a monitor failed", failure);
             end("internal error");
@@ -71,6 +73,10 @@ final class MonitorStream {
         long dropped = 0;
         while (!outbox.isEnded()) {
             Batch batch = monitor.next();
+            if (isStopping.getAsBoolean()) {
+                end(STOPPING);
+                return;
+            }
             if (!isPermitted.getAsBoolean()) {
                 end("access has ended: the credential was revoked, its user may no longer run MONITOR, or the database"
                         + " was deleted");

@@ -63,6 +63,7 @@ final class ConsoleListener implements AutoCloseable {
     private final Optional<Certificates> certificates;
     private final ManagementApi api;
     private final RestMount rest;
+    private final DiagnosticsEndpoints diagnostics;
     private final ClusterPoller poller;
     // Confined to the listener's event loop.
     private final Map<String, Integer> connectionsByClient = new HashMap<>();
@@ -110,12 +111,12 @@ final class ConsoleListener implements AutoCloseable {
                 .all());
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
-        endpoints.addAll(new DiagnosticsEndpoints(
+        this.diagnostics = new DiagnosticsEndpoints(
                         api.dataAccess(),
                         serving.router().diagnostics(),
                         serving.router().commands(),
-                        audit)
-                .all());
+                        audit);
+        endpoints.addAll(diagnostics.all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(
@@ -178,6 +179,7 @@ final class ConsoleListener implements AutoCloseable {
     @Override
     public void close() {
         rest.endEventStreams();
+        diagnostics.endMonitors();
         try {
             if (!api.drain(config.timeouts().shutdown())) {
                 LOG.warn("stopping with management requests unanswered");
