@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest;
 
-import io.meridian.engine.Errors;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.rest.ParsedCommands.Form;
 import io.meridian.rest.events.EventStream;

@@ -131,7 +131,8 @@ final class MountedRequest extends ChannelInboundHandlerAdapter {
             connection.kill();
         } else if (isStopping.getAsBoolean()) {
             server.eventStreams(loan.input().executor()).endAll();
-            connection.abortWaits(server.router().loopContext(loan.input().channel().eventLoop()));
+            connection.abortWaits(
+                    server.router().loopContext(loan.input().channel().eventLoop()));
         }
     }
 

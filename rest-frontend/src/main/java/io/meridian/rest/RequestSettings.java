@@ -40,9 +40,12 @@ final class RequestSettings {
             return before;
         }
         try {
-            Optional<Access> reopened = connection.server().router().credentials().reopened(before);
+            Optional<Access> reopened =
+                    connection.server().router().credentials().reopened(before);
             if (connection.isForApiKey()) {
-                return reopened.filter(now -> request.origin().refusal(now.database(), now.definition().access()).isEmpty())
+                return reopened.filter(now -> request.origin()
+                                .refusal(now.database(), now.definition().access())
+                                .isEmpty())
                         .orElseThrow(() -> RestException.of(RestErrors.ACCESS_CHANGED));
             }
             Access now = reopened.orElseThrow(() -> unauthorized(request.origin(), connection));

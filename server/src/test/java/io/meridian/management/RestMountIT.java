@@ -194,10 +194,14 @@ final class RestMountIT {
     void aStoppingNodeEndsItsEventStreamsAndBlockedCommandsWithAReason() throws IOException, StartException {
         JsonNode database = alice.create("Stopped");
         String rest = restOf(database);
-        try (RawConnection listener = new RawConnection(alice); RawConnection monitor = new RawConnection(alice); RawConnection blocked = new RawConnection(alice)) {
+        try (RawConnection listener = new RawConnection(alice);
+                RawConnection monitor = new RawConnection(alice);
+                RawConnection blocked = new RawConnection(alice)) {
             blocked.write(blocked.request("GET", rest + "/blpop/jobs/0", ""));
-            Await.until("it blocks", () -> result(alice.get(rest + "/info/clients")).contains("blocked_clients:1"));
-            assertThat(monitor.send("GET", pathOf(database) + "/monitor", "").status()).isEqualTo(200);
+            Await.until(
+                    "it blocks", () -> result(alice.get(rest + "/info/clients")).contains("blocked_clients:1"));
+            assertThat(monitor.send("GET", pathOf(database) + "/monitor", "").status())
+                    .isEqualTo(200);
             listener.send("GET", rest + "/subscribe/news", "");
             assertThat(listener.event()).isEqualTo("data: subscribe,news,1");
             cluster.stop("us-1");
@@ -271,7 +275,10 @@ final class RestMountIT {
     void aReadOnlyKeyListsKeysAndWritesNothingWhateverItsUserMayDo() throws IOException {
         JsonNode database = alice.create("Widened");
         String rest = restOf(database);
-        ManagementClient key = bearer(alice.post("/v2/api-key", "{'name':'reader','read_only':true}").ok(), "api_key")
+        ManagementClient key = bearer(
+                        alice.post("/v2/api-key", "{'name':'reader','read_only':true}")
+                                .ok(),
+                        "api_key")
                 .with("Meridian-Consistency", "linearizable");
         ManagementClient token = bearer(database, "read_only_rest_token");
         alice.get(rest + "/set/k/v").ok();
@@ -285,11 +292,14 @@ final class RestMountIT {
                 late.write(late.head("POST", rest, "Expect: 100-continue\r\nContent-Length: 7"));
                 assertThat(late.read().status()).isEqualTo(100);
                 alice.post(rest, "['ACL','SETUSER','default_ro'," + rules + "]").ok();
-                Await.until("the token may write", () -> token.get(rest + "/set/k/v").status() == 200);
+                Await.until(
+                        "the token may write",
+                        () -> token.get(rest + "/set/k/v").status() == 200);
                 late.write("SET k w");
                 assertThat(late.read().body()).contains("NOPERM");
             }
-            for (String write : List.of("set/k/w", "del/k", "publish/c/m", "eval/return/0", "flushall/sync", "acl/setuser/x")) {
+            for (String write :
+                    List.of("set/k/w", "del/k", "publish/c/m", "eval/return/0", "flushall/sync", "acl/setuser/x")) {
                 key.get(rest + "/" + write).fails(400, "NOPERM");
             }
             for (String write : List.of("redis.call([[SET]],[[k]],1)", "redis.call([[PUBLISH]],[[c]],1)")) {
@@ -306,13 +316,18 @@ final class RestMountIT {
         JsonNode other = alice.create("Private");
         String rest = restOf(database);
         alice.post(rest, "['ACL','SETUSER','app','on','>secret','+ping']").ok();
-        ManagementClient app = bearer(alice.post(rest, "['ACL','RESTTOKEN','app','secret']").ok(), "result");
+        ManagementClient app =
+                bearer(alice.post(rest, "['ACL','RESTTOKEN','app','secret']").ok(), "result");
         List<RawConnection> listeners = new ArrayList<>();
         try {
             for (String field : List.of("read_only_rest_token", "rest_token")) {
                 for (int i = 0; i < 16; i++) {
                     listeners.add(new RawConnection(bearer(database, field)));
-                    assertThat(listeners.getLast().send("GET", rest + "/subscribe/news", "").status()).isEqualTo(200);
+                    assertThat(listeners
+                                    .getLast()
+                                    .send("GET", rest + "/subscribe/news", "")
+                                    .status())
+                            .isEqualTo(200);
                 }
                 bearer(database, field).get(rest + "/ping").fails(429, "a database's user may have 16");
             }

@@ -153,7 +153,9 @@ public final class Permissions {
     public Permissions limitedTo(Permissions ceiling, Spec granted) {
         BitSet allowed = ceiling.selectors.getFirst().commands();
         List<CompiledSelector> limited = (allowsEverything ? ceiling : this)
-                .selectors.stream().map(selector -> selector.limitedTo(allowed, granted)).toList();
+                .selectors.stream()
+                        .map(selector -> selector.limitedTo(allowed, granted))
+                        .toList();
         return new Permissions(ceiling.user, limited, false);
     }
 

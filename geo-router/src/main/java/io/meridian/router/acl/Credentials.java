@@ -358,7 +358,8 @@ public final class Credentials {
 
     /** Limits an access to what changes nothing, whatever its user may do, and lets it list keys. */
     public Access forReadOnlyKey(Access access) {
-        Bytes ceiling = DatabaseUsers.READ_ONLY_KEY.rights(Bytes.of(access.user())).encoded();
+        Bytes ceiling =
+                DatabaseUsers.READ_ONLY_KEY.rights(Bytes.of(access.user())).encoded();
         Spec scan = commands.named("scan").orElseThrow().spec();
         return access.forReadOnlyKey(access.permissions().limitedTo(commands.permissionsOf(ceiling), scan));
     }

@@ -53,7 +53,19 @@ public record Access(
 
     /** This access for a read-only API key, which has other permissions than its user. */
     public Access forReadOnlyKey(Permissions limited) {
-        return new Access(user, databaseId, limited, rights, isProvisional, isUnverified, born, digest, version, level, definition, true);
+        return new Access(
+                user,
+                databaseId,
+                limited,
+                rights,
+                isProvisional,
+                isUnverified,
+                born,
+                digest,
+                version,
+                level,
+                definition,
+                true);
     }
 
     /** See {@link Provenance#tokenGeneration}. Users that ACL SETUSER has created have none. */

@@ -36,8 +36,7 @@ public final class NodeInspector {
     private final TapLeases taps;
 
     /** @param clientsOf a database's clients on this node */
-    public NodeInspector(
-            NodeContext context, SlowLog slowLog, Monitors monitors, IntFunction<NodeClients> clientsOf) {
+    public NodeInspector(NodeContext context, SlowLog slowLog, Monitors monitors, IntFunction<NodeClients> clientsOf) {
         this.context = context;
         this.environment = context.environment();
         this.slowLog = slowLog;

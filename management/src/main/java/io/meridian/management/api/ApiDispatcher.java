@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.api;
 
-import io.meridian.management.identity.Quota;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.control.common.ControlException;
@@ -16,6 +15,7 @@ import io.meridian.http.Routes;
 import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.Principal;
+import io.meridian.management.identity.Quota;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.audit.AuditEvent;
 import io.meridian.router.listener.ClientPort;

@@ -2,9 +2,9 @@
 package io.meridian.management.api;
 
 import io.meridian.management.identity.Quota;
-import java.util.List;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +28,8 @@ final class InFlight {
         }
         for (Quota quota : quotas) {
             if (byQuota.getOrDefault(quota.name(), 0) >= quota.requestsMax()) {
-                throw ApiErrors.tooManyRequests(quota.holder() + " may have " + quota.requestsMax() + " requests in flight", 1);
+                throw ApiErrors.tooManyRequests(
+                        quota.holder() + " may have " + quota.requestsMax() + " requests in flight", 1);
             }
         }
         if (total >= totalMax) {

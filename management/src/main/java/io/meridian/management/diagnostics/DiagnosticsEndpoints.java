@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.diagnostics;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
 import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Denial;
@@ -30,6 +26,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The diagnostics routes. They reveal keys and values, so each needs access to the database's data, as a user who may
@@ -52,7 +52,7 @@ public final class DiagnosticsEndpoints {
     private final DatabaseInspector diagnostics;
     private final CommandTable commands;
     private final Audit audit;
-    private final Set<CompletableFuture<Void>> openMonitors = ConcurrentHashMap.newKeySet();
+    private final Set<EventOutbox> openMonitors = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     /** The result of a reset. */
@@ -105,7 +105,7 @@ public final class DiagnosticsEndpoints {
     /** Ends all monitors because the node is stopping, and waits briefly until their clients have been told. */
     public void endMonitors() {
         isStopping = true;
-        CompletableFuture.allOf(openMonitors.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(openMonitors.stream().map(EventOutbox::closed).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, STOP_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
     }
@@ -180,8 +180,8 @@ public final class DiagnosticsEndpoints {
         // Otherwise nginx holds the events back.
         call.responseHeader("X-Accel-Buffering", "no");
         EventOutbox events = MonitorStream.start(monitor, () -> mayStillRun(grant, "MONITOR"), () -> isStopping);
-        openMonitors.add(events.closed());
-        var _ = events.closed().thenRun(() -> openMonitors.remove(events.closed()));
+        openMonitors.add(events);
+        var _ = events.closed().thenRun(() -> openMonitors.remove(events));
         return Response.stream(EVENT_STREAM, events);
     }
 

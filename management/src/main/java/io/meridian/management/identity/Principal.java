@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
-import java.util.List;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.router.common.Access;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -92,11 +92,12 @@ public record Principal(
     }
 
     /**
-     * The limits on its concurrent requests. An owner's tokens share one, however many databases it creates. Neither one
-     * database nor one token, which may be public, can use that up.
+     * The limits on its concurrent requests. An owner's tokens share one, however many databases it creates. Neither
+     * one database nor one token, which may be public, can use that up.
      */
     public List<Quota> quotas() {
-        return token.map(own -> List.of(Quota.ofUser(actor()), Quota.ofDatabasesTokens(own.databaseId()), Quota.ofOwnersTokens(owner)))
+        return token.map(own -> List.of(
+                        Quota.ofUser(actor()), Quota.ofDatabasesTokens(own.databaseId()), Quota.ofOwnersTokens(owner)))
                 .orElseGet(() -> List.of(Quota.ofAccount(actor())));
     }
 }

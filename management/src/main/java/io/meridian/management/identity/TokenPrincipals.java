@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
-import io.meridian.engine.Args;
 import io.meridian.control.catalog.ManagedDatabases;
+import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
@@ -34,6 +34,7 @@ public final class TokenPrincipals {
                 TeamRole.DEV,
                 database.users().stream().anyMatch(user -> user.name().equals(access.user()) && user.isReadOnly()),
                 "DATABASE_TOKEN",
-                Optional.of(new Principal.Token(databases.uuidOf(database), access, credentials.mayRun(access, Args.of("INFO")))));
+                Optional.of(new Principal.Token(
+                        databases.uuidOf(database), access, credentials.mayRun(access, Args.of("INFO")))));
     }
 }

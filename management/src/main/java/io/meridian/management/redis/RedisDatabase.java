@@ -41,7 +41,9 @@ public record RedisDatabase(
         @Doc("The standard token.") @Nullable String restToken,
         @Nullable String readOnlyRestToken,
         @Doc("Unix time in seconds.") long creationTime,
-        @Doc("Per month; 0 for none, and for a database's token.") long budget,
+
+        @Doc("Per month; 0 for none, and for a database's token.")
+        long budget,
 
         @Doc("How many nodes have a replica of its main group.")
         int replicas,

@@ -112,10 +112,10 @@ final class ConsoleListener implements AutoCloseable {
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
         this.diagnostics = new DiagnosticsEndpoints(
-                        api.dataAccess(),
-                        serving.router().diagnostics(),
-                        serving.router().commands(),
-                        audit);
+                api.dataAccess(),
+                serving.router().diagnostics(),
+                serving.router().commands(),
+                audit);
         endpoints.addAll(diagnostics.all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
-import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.backup.Backups;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.control.controller.Discovery;
@@ -11,6 +10,7 @@ import io.meridian.control.controller.MoveOperations;
 import io.meridian.control.controller.ReplicaOperations;
 import io.meridian.control.controller.TopologyOperations;
 import io.meridian.control.doctor.Doctor;
+import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.Verifications;
 import io.meridian.control.migration.Exports;
 import io.meridian.control.move.RecoveryOperations;
