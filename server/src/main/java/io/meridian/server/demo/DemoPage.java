@@ -147,8 +147,18 @@ public final class DemoPage {
         howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
-        out.printf("To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n", home.name());
+        out.printf("To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n", nodeToKill().name());
         out.println("Ctrl-C stops it.");
+    }
+
+    /** A leader, so that an election follows; but not the first node, which serves the console's link. */
+    private DemoCluster.Member nodeToKill() {
+        List<DemoCluster.Member> members = cluster.members();
+        return members.stream()
+                .skip(1)
+                .filter(member -> member.roleIn(member.region()).equals("leader"))
+                .findFirst()
+                .orElse(members.getLast());
     }
 
     /** Prints each node's console port, and then the link that signs in, or how to get the console. */
