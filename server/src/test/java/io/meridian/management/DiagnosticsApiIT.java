@@ -143,6 +143,16 @@ final class DiagnosticsApiIT {
         }
     }
 
+    private void awaitAudited(String action) {
+        Await.until(
+                "the audit log has " + action,
+                () -> alice.get("/v2/auditlogs")
+                        .ok()
+                        .at("/0/action_string")
+                        .asText()
+                        .equals(action));
+    }
+
     @Test
     void theSlowLogHasOtherNodesCommandsUntilItIsReset() {
         JsonNode database = alice.create("slow");
@@ -174,8 +184,7 @@ final class DiagnosticsApiIT {
 
         assertThat(texts(alice.delete(path).ok().get("nodes"))).isEqualTo(NODES);
         assertThat(alice.get(path).ok().get("total").asLong()).isZero();
-        assertThat(alice.get("/v2/auditlogs").ok().at("/0/action_string").asText())
-                .isEqualTo("Reset Slow Log");
+        awaitAudited("Reset Slow Log");
     }
 
     @Test
@@ -217,8 +226,7 @@ final class DiagnosticsApiIT {
             assertThat(alice.delete(path + "/" + farId).ok().get("node").asText())
                     .isEqualTo("us-2");
             Await.until("it is gone", () -> alice.get(path).ok().get("total").asInt() == 1);
-            assertThat(alice.get("/v2/auditlogs").ok().at("/0/action_string").asText())
-                    .isEqualTo("Kill Client");
+            awaitAudited("Kill Client");
         }
     }
 

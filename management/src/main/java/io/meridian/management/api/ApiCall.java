@@ -11,6 +11,7 @@ import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Principal;
 import io.meridian.proto.AuditEntryRecord;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** One authenticated request, as its handler sees it. */
 public final class ApiCall {
     private static final Logger LOG = LoggerFactory.getLogger(ApiCall.class);
+    private static final Duration AUDIT_WAIT = Duration.ofSeconds(1);
 
     private final Request request;
     private final Principal principal;
@@ -153,6 +155,10 @@ public final class ApiCall {
      */
     public void audit(RecordBatch batch, String owner, AuditAction action, String entity, String detail) {
         subject = entity + " " + detail;
+        addEntry(batch, owner, action, entity, detail);
+    }
+
+    private void addEntry(RecordBatch batch, String owner, AuditAction action, String entity, String detail) {
         trail.add(
                 batch,
                 AuditEntryRecord.newBuilder()
@@ -169,8 +175,25 @@ public final class ApiCall {
     /** The same for a change outside the record store. If this fails, only the node's audit log has it. */
     public void audit(String owner, AuditAction action, String entity, String detail) {
         subject = entity + " " + detail;
+        commitEntry(owner, action, entity, detail);
+    }
+
+    /** The same for a change that needs no metadata group. After a second, the entry is left to finish by itself. */
+    public void auditWithoutStalling(String owner, AuditAction action, String entity, String detail) {
+        subject = entity + " " + detail;
         try {
-            store.change(batch -> audit(batch, owner, action, entity, detail));
+            var _ = Thread.ofVirtual()
+                    .name("audit")
+                    .start(() -> commitEntry(owner, action, entity, detail))
+                    .join(AUDIT_WAIT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void commitEntry(String owner, AuditAction action, String entity, String detail) {
+        try {
+            store.change(batch -> addEntry(batch, owner, action, entity, detail));
         } catch (ControlException failed) {
             LOG.warn("the audit log of {} may lack '{}' of {}: {}", owner, action.title(), entity, failed.getMessage());
         }

@@ -10,6 +10,7 @@ import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.audit.AuditAction;
+import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.redis.DataAccess;
@@ -255,7 +256,12 @@ public final class DiagnosticsEndpoints {
     /** The owner's log keeps only its latest entries, so a database's token must not be able to push others out. */
     private static void recordForOwner(ApiCall call, DataGrant grant, AuditAction action, String detail) {
         if (call.principal().token().isEmpty()) {
-            call.audit(grant.record().getOwner(), action, grant.record().getUuid(), detail);
+            String owner = grant.record().getOwner();
+            call.auditWithoutStalling(
+                    owner.isEmpty() ? Owners.OPERATORS : owner,
+                    action,
+                    grant.record().getUuid(),
+                    detail);
         }
     }
 }

@@ -147,7 +147,9 @@ public final class DemoPage {
         howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
-        out.printf("To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n", nodeToKill().name());
+        out.printf(
+                "To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n",
+                nodeToKill().name());
         out.println("Ctrl-C stops it.");
     }
 
