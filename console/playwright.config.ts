@@ -23,6 +23,8 @@ export default defineConfig({
     { name: "disruptive", grep: /@disruptive/ },
   ],
   forbidOnly: process.env.CI === "true",
+  // A broken sign-in would otherwise make every test wait for its timeout.
+  maxFailures: process.env.CI === "true" ? 3 : 0,
   timeout: 120_000,
   expect: { timeout: 30_000 },
   reporter: "list",

@@ -41,6 +41,10 @@ test("runs commands with exact bytes, at the chosen level, and completes them", 
   await input(page).press("Tab");
   await expect(input(page)).toHaveValue("SETRANGE ");
   await expect(page.locator("mark")).toHaveText("key");
+  await input(page).fill("zadd board ");
+  await expect(page.getByRole("listbox")).toBeHidden();
+  await input(page).press("Tab");
+  await expect(page.getByRole("listbox")).toContainText("INCR");
   await input(page).fill("set k v e");
   await input(page).press("ArrowDown");
   await expect(page.getByRole("option", { selected: true })).toContainText("EXseconds");

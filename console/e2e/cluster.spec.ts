@@ -82,7 +82,7 @@ test.describe(() => {
     await expect(changes).toContainText(`${leader} stopped responding`);
     await expect(changes).toContainText(`replaced ${leader} as leader of ${GROUP}`);
     await expect(picture(page)).toHaveAccessibleName(new RegExp(`Its leader is (?!${leader})eu-west-`));
-    await expect(rowOf(page, leader)).toContainText(/Follower\s*Silent\s*Figures are \d+ s old/);
+    await expect(rowOf(page, leader)).toContainText(/Follower\s*Unreachable\s*Figures are \d+ s old/);
     await screenshots(page, "cluster-failure");
 
     await page.getByRole("link", { name: "Doctor", exact: true }).click();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { randomUUID } from "node:crypto";
-import { api, expect, HTML, open, OPERATOR_TOKEN, screenshots, test } from "./fixtures";
+import { api, expect, expectAccessible, HTML, open, OPERATOR_TOKEN, screenshots, test } from "./fixtures";
 
 const asOperator = (method: string, path: string, body?: unknown) => api(method, path, body, OPERATOR_TOKEN);
 const search = (text: string) => asOperator("GET", `/redis/databases?search=${text}`);
@@ -31,6 +31,16 @@ test.afterEach(async () => {
   await forEach(await search(prefix), ({ database_id }: { database_id: string }) =>
     asOperator("DELETE", `/redis/database/${database_id}`),
   );
+});
+
+test("the list is searched, and is accessible in both themes", async ({ page }) => {
+  await createMany(prefix, 2);
+  await open(page, "/databases", OPERATOR_TOKEN);
+  await page.getByRole("searchbox").fill(`${prefix}-00001`);
+  await expect(page.getByRole("rowheader")).toHaveText([new RegExp(`${prefix}-00001`)]);
+  await screenshots(page, "databases-search");
+  await page.emulateMedia({ colorScheme: "dark" });
+  await expectAccessible(page);
 });
 
 test("the server searches and pages the list, which wakes no database @long", async ({ page }) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from "node:events";
 import { connect } from "node:net";
-import { api, createDatabase, expect, HTML, open, screenshots, test as base } from "./fixtures";
+import { api, createDatabase, expect, HTML, open, screenshots, setVisibility, test as base } from "./fixtures";
 
 type Database = Awaited<ReturnType<typeof createDatabase>>;
 
@@ -63,6 +63,13 @@ test("monitors another node's commands as text", async ({ page, database }) => {
   const rows = page.getByRole("row").filter({ hasText: "eu-west-1" });
   await expect(rows).toContainText(["INCR visits", `SET page "${HTML.replaceAll('"', '\\"')}"`]);
   await screenshots(page, "diagnostics-monitor");
+
+  const closed = page.waitForEvent("requestfailed", (request) => request.url().includes("/monitor"));
+  await setVisibility(page, "hidden");
+  await closed;
+  const reopened = page.waitForResponse(/\/monitor/);
+  await setVisibility(page, "visible");
+  await reopened;
 
   await page.getByRole("button", { name: "Pause" }).click();
   await page.getByRole("searchbox").fill("-incr");
@@ -136,7 +143,7 @@ test("explains a refusal, and why a monitor has stopped @long", async ({ page, d
   await database.run("ACL", "SETUSER", "default", "-monitor");
   await expect(page.getByRole("alert")).toContainText("Access has ended");
   await page.getByRole("button", { name: "Start" }).click();
-  await expect(page.getByText("Your credential does not allow this")).toBeVisible();
+  await expect(page.getByText("Your key or token does not allow this")).toBeVisible();
 });
 
 test("a flood of commands leaves the monitor bounded and usable @long", async ({ page, database }) => {

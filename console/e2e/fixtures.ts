@@ -123,3 +123,11 @@ export const test = base.extend<{ database: Awaited<ReturnType<typeof createData
     });
   },
 });
+
+/** Makes the page believe that its tab is hidden or visible. */
+export function setVisibility(page: Page, state: "hidden" | "visible") {
+  return page.evaluate((value) => {
+    Object.defineProperty(document, "visibilityState", { value, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange", { bubbles: true }));
+  }, state);
+}

@@ -127,7 +127,7 @@ test("keys of all types are created, never over an existing one", async ({ page,
   };
   const cases: [string, Record<string, string>, string[], unknown][] = [
     ["string", { Value: "a\\n", "Expires in (optional)": "900" }, ["GET"], "a\\n"],
-    ["hash", { "First field": "f", Value: "v" }, ["HGETALL"], ["f", "v"]],
+    ["hash", { "First field": "f\\x00", Value: "v" }, ["HGETALL"], ["f\0", "v"]],
     ["list", { "First element": "e" }, ["LRANGE", "0", "-1"], ["e"]],
     ["set", { "First member": "m" }, ["SMEMBERS"], ["m"]],
     ["zset", { Score: "1.5", "First member": "m" }, ["ZRANGE", "0", "-1", "WITHSCORES"], ["m", "1.5"]],

@@ -69,10 +69,7 @@ test("a change of regions is shown until it is complete @long", async ({ page, d
   expect(await database.run("GET", "a")).toBe("1");
 });
 
-test("an allow-list is validated, applies to the console, and can be lifted there @long", async ({
-  page,
-  database,
-}) => {
+test("an allow-list is validated, applies to the console, and can be lifted there", async ({ page, database }) => {
   await open(page, `/databases/${database.id}/settings/access`);
   const list = page.getByLabel("Allowed addresses");
   await list.fill("192.0.2.7\nexample.com");
@@ -171,7 +168,7 @@ test("a deletion needs the name, and is repeated if its answer is lost", async (
   await page.route(`**/database/${database.id}`, (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await confirm(page, "Delete");
   await button(page, "Repeat the deletion").click();
-  await expect(page.getByText("The deletion is confirmed")).toBeVisible();
+  await expect(page.getByText("Confirmed the deletion")).toBeVisible();
   expect(await api("GET", `/redis/databases?search=${database.id}`)).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, open, screenshots, test } from "./fixtures";
+import { expect, open, screenshots, setVisibility, test } from "./fixtures";
 
 test("usage shows the requests of real clients", async ({ page, database }) => {
   await database.run("SET", "city", "Lisbon");
@@ -25,12 +25,7 @@ test("a hidden tab sends nothing, and continues when it is shown", async ({ page
   await open(page, `/databases/${database.id}/usage`);
   await expect(page.getByRole("heading", { name: "Daily usage" })).toBeVisible();
   await expect(page.getByText("Loading")).toHaveCount(0);
-  const setVisibility = (state: string) =>
-    page.evaluate((value) => {
-      Object.defineProperty(document, "visibilityState", { value, configurable: true });
-      document.dispatchEvent(new Event("visibilitychange", { bubbles: true }));
-    }, state);
-  await setVisibility("hidden");
+  await setVisibility(page, "hidden");
   const fetches = await page.evaluateHandle(() => {
     const urls: string[] = [];
     const original = window.fetch;
@@ -41,7 +36,7 @@ test("a hidden tab sends nothing, and continues when it is shown", async ({ page
   await page.clock.runFor(120_000);
   expect(await fetches.jsonValue()).toEqual([]);
 
-  await setVisibility("visible");
+  await setVisibility(page, "visible");
   await expect
     .poll(async () => (await page.clock.runFor(5000), (await fetches.jsonValue()).join()))
     .toContain("/stats/");

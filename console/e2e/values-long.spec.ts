@@ -129,7 +129,7 @@ test("@long adding never overwrites or re-creates, and removing compares", async
   await field("Field").fill("name");
   await saveFails("exists already");
   await field("Field").fill("\\xff");
-  await field("TTL in seconds").fill("600");
+  await field("Expires in (optional)").fill("600");
   await save();
   await expect(value.getByRole("row", { name: "\\xff" })).toContainText("min");
   await press("Remove name");
@@ -152,7 +152,7 @@ test("@long adding never overwrites or re-creates, and removing compares", async
   expect(await database.run("LRANGE", "list", 0, -1)).toEqual(["first", "second"]);
   await press("Push element");
   await database.run("DEL", "list");
-  await saveFails("The key was deleted");
+  await saveFails("This key no longer exists");
   await cancel();
 
   await show("set");
@@ -164,7 +164,7 @@ test("@long adding never overwrites or re-creates, and removing compares", async
   expect(await database.run("SMEMBERS", "set")).toEqual(["b"]);
   await press("Add member");
   await database.run("DEL", "set");
-  await saveFails("The key was deleted");
+  await saveFails("This key no longer exists");
   await cancel();
   expect(await database.run("EXISTS", "list", "set")).toBe(0);
 
@@ -230,7 +230,7 @@ test("@long a stream's groups and entries are managed", async ({ page, database 
   await value.getByText("Consumers", { exact: true }).click();
   await expect(value).toContainText("worker");
   await press("All groups");
-  await press("Destroy billing");
+  await press("Delete billing");
   await save();
   expect(await database.run("XINFO", "GROUPS", "stream")).toEqual([]);
 });

@@ -29,7 +29,7 @@ test("strings are edited byte for byte, and a conflict keeps the draft", async (
   await expect(value).toContainText("62 ff 00 0d");
   await press("Edit");
   await database.run("DEL", "binary");
-  await saveFails("The key was deleted or has expired");
+  await saveFails("This key no longer exists");
   expect(await database.run("EXISTS", "binary")).toBe(0);
   await cancel();
 });

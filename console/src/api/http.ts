@@ -58,7 +58,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
     throw noResponse();
   }
   if (response.status === 401 && token === currentToken()) {
-    signOut("Your credential is not accepted any more. It may have been rotated or revoked.");
+    signOut("Your key or token is not accepted any more. It may have been rotated or revoked.");
   }
   return response;
 }

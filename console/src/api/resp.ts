@@ -7,6 +7,16 @@ export class RedisError extends Error {
   get isOutcomeUnknown(): boolean {
     return this.message.startsWith("UNKNOWN");
   }
+
+  /** Whether the request or its reply exceeds the database's limit. REST uses one message for both. */
+  get isTooLarge(): boolean {
+    return this.message.startsWith("ERR max request size exceeded");
+  }
+
+  /** Whether the user's ACL rules forbid the command or its key. */
+  get isDenied(): boolean {
+    return this.message.startsWith("NOPERM");
+  }
 }
 
 /** A RESP2 reply. A simple string, such as OK, is a `string`; a bulk string is `Bytes`. */

@@ -77,17 +77,19 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
       <div className="database-header">
         <div className="row">
           <h1>{database.database_name}</h1>
-          <Badge tone="accent" icon={MapPin}>
-            <span className="visually-hidden">Home region: </span>
-            {database.home_region}
-          </Badge>
-          {database.read_regions.map((region) => (
-            <Badge key={region}>
-              <span className="visually-hidden">Read region: </span>
-              {region}
+          <div className="row">
+            <Badge tone="accent" icon={MapPin}>
+              <span className="visually-hidden">Home region: </span>
+              {database.home_region}
             </Badge>
-          ))}
-          {database.modifying_state && <Badge tone="warning">{database.modifying_state}</Badge>}
+            {database.read_regions.map((region) => (
+              <Badge key={region}>
+                <span className="visually-hidden">Read region: </span>
+                {region}
+              </Badge>
+            ))}
+            {database.modifying_state && <Badge tone="warning">{database.modifying_state}</Badge>}
+          </div>
         </div>
         <NavTabs label="Database" tabs={views.map((each) => ({ ...each, href: paths.database(id, each.tab) }))} />
       </div>

@@ -66,6 +66,9 @@ export function SignIn({ endedBecause }: { endedBecause?: string }): ReactNode {
           <dt>Operator token</dt>
           <dd>The cluster and all databases</dd>
         </dl>
+        <p className="muted small">
+          The demo prints its key when it starts. In a real cluster, ask its operator; see docs/console.md.
+        </p>
       </Form>
     </main>
   );

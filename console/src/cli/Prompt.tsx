@@ -27,17 +27,21 @@ export function Prompt({ terminal, state, docs = NO_DOCS, databaseLevel, inputRe
   const id = useId();
   const [caret, setCaret] = useState(input.length);
   const [wantsList, setWantsList] = useState(false);
+  const [isAsked, setAsked] = useState(false);
   const [selected, setSelected] = useState(-1);
   /** How many steps back in the history the input is, and what was typed before the first one. */
   const recall = useRef({ steps: 0, draft: "" });
 
   const hints = useMemo(() => hintsAt(docs, input, caret), [docs, input, caret]);
-  const suggestions = wantsList && !inputNotice ? hints.suggestions : [];
+  const available = wantsList && !inputNotice ? hints.suggestions : [];
+  // The list covers the last replies, so it waits for a word's first letter or for Tab.
+  const suggestions = isAsked || hints.end > hints.start ? available : [];
   const chosen = suggestions[selected];
   const isListOpen = suggestions.length > 0;
 
   function showList(isWanted: boolean): void {
     setWantsList(isWanted);
+    setAsked(false);
     setSelected(-1);
   }
 
@@ -84,9 +88,17 @@ export function Prompt({ terminal, state, docs = NO_DOCS, databaseLevel, inputRe
       case "Enter":
         return chosen ? () => accept(chosen) : submit;
       case "Tab":
-        return offered && (() => accept(offered));
+        if (offered) {
+          return () => accept(offered);
+        }
+        return available.length > 0 ? () => setAsked(true) : undefined;
       case "Escape":
-        return isListOpen ? () => showList(false) : () => terminal.cancel();
+        return () => {
+          showList(false);
+          if (!isListOpen) {
+            terminal.cancel();
+          }
+        };
       case "ArrowUp":
         if (isListOpen) {
           return () => setSelected((selected > 0 ? selected : suggestions.length) - 1);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the command line must know about particular commands.
 import { RedisError, type Reply } from "../api/resp";
 import type { DatabaseTab } from "../lib/paths";
 import { keyword, type Line } from "./lines";
+
+// What the command line must know about particular commands.
 
 function nameOf({ words }: Line): [string, string] {
   return [keyword(words[0]), keyword(words[1])];
@@ -68,7 +69,7 @@ const INSTEAD: Record<string, Advice> = {
   PSUBSCRIBE: PUB_SUB,
   SSUBSCRIBE: PUB_SUB,
   CLIENT: inDiagnostics("You can list the clients of all nodes in another view.", "/clients", "Clients"),
-  AUTH: { text: "To use another credential, sign out and sign in with it." },
+  AUTH: { text: "To use another key or token, sign out and sign in with it." },
   SELECT: withClient("Commands here run in numbered database 0."),
   WATCH: { text: "To compare before you write, use SET with IFEQ, or a script." },
   MERIDIAN: withClient("To choose a consistency level, use the switch above."),

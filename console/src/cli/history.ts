@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { sessionValue } from "../lib/sessionValue";
 import { hasSecret } from "./commands";
 import type { Line } from "./lines";
 
@@ -11,22 +12,13 @@ export function withLines(history: readonly string[], lines: readonly Line[]): s
   return [...history, ...kept].filter((text, i, all) => text !== all[i - 1]).slice(-HISTORY_LINES_MAX);
 }
 
-const storageKey = (databaseId: string): string => `meridian.cli.history.${databaseId}`;
+const storedHistory = (databaseId: string) => sessionValue<string[]>(`cli.history.${databaseId}`);
 
 /** A database's history, oldest first. It lasts until the browser tab closes or the user signs out. */
 export function loadHistory(databaseId: string): string[] {
-  try {
-    const stored: unknown = JSON.parse(sessionStorage.getItem(storageKey(databaseId)) ?? "[]");
-    return Array.isArray(stored) ? stored.filter((text) => typeof text === "string") : [];
-  } catch {
-    return [];
-  }
+  return storedHistory(databaseId).read() ?? [];
 }
 
 export function saveHistory(databaseId: string, history: readonly string[]): void {
-  try {
-    sessionStorage.setItem(storageKey(databaseId), JSON.stringify(history));
-  } catch {
-    // The storage is full. The history in memory still works until the page is reloaded.
-  }
+  storedHistory(databaseId).writeIfRoom([...history]);
 }

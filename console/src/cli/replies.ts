@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { RedisError, type Reply } from "../api/resp";
-import { toEscaped, toText, type Bytes } from "../lib/bytes";
+import { toQuoted, toText, UTF8_BYTES_MAX, utf8Prefix, type Bytes } from "../lib/bytes";
 
 export interface Limits {
   lines: number;
@@ -8,17 +8,6 @@ export interface Limits {
 }
 
 export const UNLIMITED: Limits = { lines: Infinity, chars: Infinity };
-
-const UTF8_BYTES_MAX = 4;
-
-/** At least `length` bytes. Cutting inside a character would make the whole text look binary. */
-function prefixOf(bytes: Bytes, length: number): Bytes {
-  if (bytes.length <= length + UTF8_BYTES_MAX) {
-    return bytes;
-  }
-  const cuts = Array.from({ length: UTF8_BYTES_MAX }, (_, more) => bytes.subarray(0, length + more));
-  return cuts.find((cut) => toText(cut) !== undefined) ?? bytes.subarray(0, length);
-}
 
 function scalarText(reply: Exclude<Reply, Bytes | Reply[]>): string {
   if (reply === null) {
@@ -52,8 +41,12 @@ export function formatReply(reply: Reply, limits: Limits, isReport = false): { t
   }
 
   function string(bytes: Bytes): boolean {
-    const shown = prefixOf(bytes, limits.chars - text.length);
-    return append(`"${toEscaped(shown).replaceAll('"', '\\"')}`) && shown.length === bytes.length && append('"');
+    const length = limits.chars - text.length + UTF8_BYTES_MAX;
+    return (
+      append(toQuoted(bytes.length > length ? utf8Prefix(bytes, length) : bytes).slice(0, -1)) &&
+      bytes.length <= length &&
+      append('"')
+    );
   }
 
   function value(each: Reply, indent: number): boolean {

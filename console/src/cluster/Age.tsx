@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useState, type ReactNode } from "react";
+import { type ReactNode } from "react";
 import { formatDuration } from "../lib/format";
+import { useNow } from "../lib/useNow";
 
 const SECOND_MILLIS = 1000;
 
 /** The time since a moment, in whole seconds and at least one; updated every second. */
 export function useAgeMillis(epochMillis: number): number {
-  const [now, setNow] = useState(Date.now);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), SECOND_MILLIS);
-    return () => clearInterval(timer);
-  }, []);
+  const now = useNow();
   return Math.max(1, Math.round((now - epochMillis) / SECOND_MILLIS)) * SECOND_MILLIS;
 }
 

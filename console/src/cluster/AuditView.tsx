@@ -6,11 +6,12 @@ import { Link } from "wouter";
 import { useCaller } from "../api/caller";
 import { formatCount, formatDateTime } from "../lib/format";
 import { Button } from "../ui/Button";
-import { Segmented, TextField, type Option } from "../ui/fields";
+import { Segmented, type Option } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Badge, Card, NavTabs, Table, type Tone } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState, QueryView } from "../ui/states";
 import { LINES_MAX, matches, readAccountAudit, readNodeAudit, type AuditKind, type AuditLine } from "./audit";
-import { MissingNodes } from "./MissingNodes";
 import { routes } from "./routes";
 
 type Source = "nodes" | "accounts";
@@ -104,10 +105,8 @@ function Log({ source }: { source: Source }): ReactNode {
       <MissingNodes nodes={query.data?.missing_nodes ?? []}>Their lines are missing.</MissingNodes>
       <Card title={TEXTS[source].title} description={TEXTS[source].description} isFlush>
         <div className="cluster-toolbar row">
-          <TextField
+          <FilterField
             label="Filter lines"
-            isLabelHidden
-            type="search"
             placeholder="Filter by action, user or address"
             value={filter}
             onChange={setFilter}

@@ -7,7 +7,7 @@ import { api } from "../api/http";
 import { formatTime, plural } from "../lib/format";
 import { Button } from "../ui/Button";
 import { Card } from "../ui/layout";
-import { EmptyState, QueryView } from "../ui/states";
+import { EmptyState, Notice, QueryView } from "../ui/states";
 import { diagnosesOf, splitAtCommands, type Diagnosis, type DoctorReport, type Finding } from "./findings";
 import { groupRoute } from "./routes";
 import { StateBadge, type Look } from "./states";
@@ -46,7 +46,7 @@ function DiagnosisItem({ diagnosis }: { diagnosis: Diagnosis }): ReactNode {
   return (
     <article className="cluster-diagnosis" aria-label={diagnosis.check}>
       <div className="row">
-        <h3>{diagnosis.check}</h3>
+        <h3 className="mono">{diagnosis.check}</h3>
         <StateBadge look={SEVERITY_LOOKS[diagnosis.severity]} />
       </div>
       <ul>
@@ -93,6 +93,11 @@ export function DoctorView(): ReactNode {
           }
           isFlush
         >
+          {report.findings.length > 0 && report.findings.every(({ severity }) => severity === "note") && (
+            <div className="card-body">
+              <Notice tone="success">No problems found. The notes below are advice.</Notice>
+            </div>
+          )}
           {diagnosesOf(report.findings).map((diagnosis) => (
             <DiagnosisItem key={diagnosis.id} diagnosis={diagnosis} />
           ))}

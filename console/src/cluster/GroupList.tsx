@@ -2,7 +2,7 @@
 import { Crown } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { Link } from "wouter";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Card } from "../ui/layout";
 import { groupRoute } from "./routes";
 import { GROUP_LOOKS, StateBadge } from "./states";
@@ -28,10 +28,8 @@ export function GroupList({ groups, selected }: { groups: Group[]; selected: Gro
       .includes(filter.trim().toLowerCase()),
   );
   const search = (groups.length > UNFILTERED_MAX || filter !== "") && (
-    <TextField
+    <FilterField
       label="Filter groups"
-      isLabelHidden
-      type="search"
       placeholder="Name, leader or state"
       className="cluster-group-filter"
       value={filter}

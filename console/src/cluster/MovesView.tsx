@@ -7,8 +7,8 @@ import { api } from "../api/http";
 import { formatCount } from "../lib/format";
 import { paths } from "../lib/paths";
 import { Badge, Card, Table } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState, messageOf, Notice, QueryView } from "../ui/states";
-import { MissingNodes } from "./MissingNodes";
 import { groupRoute, routes } from "./routes";
 import { POLL_MILLIS } from "./useHistory";
 
@@ -56,7 +56,7 @@ function Progress({ work }: { work: Work }): ReactNode {
   const share = work.total === 0 ? 0 : work.done / work.total;
   return (
     <div className="row">
-      <progress className="cluster-progress grow" aria-label={work.description} value={share} />
+      <progress className="grow" aria-label={work.description} value={share} />
       <span className="muted small">{Math.floor(100 * share)} %</span>
     </div>
   );

@@ -43,7 +43,7 @@ const LEGEND: readonly (Pick<NodeMarkProps, "role" | "trouble"> & { text: string
   { role: "learner", text: "Learner" },
   { text: "No replica" },
   { role: "follower", trouble: "unhealthy", text: "Unhealthy" },
-  { role: "follower", trouble: "silent", text: "Silent" },
+  { role: "follower", trouble: "silent", text: "Unreachable" },
 ];
 
 export function Legend(): ReactNode {

@@ -87,7 +87,7 @@ function RegionDisc({ region, group, summary, disc, layout }: RegionProps): Reac
           <title>
             {replica
               ? `${node.name}: ${ROLE_LABELS[replica.role]}, ${REPLICA_LOOKS[replica.state].label}`
-              : `${node.name}: No replica${node.responds ? "" : ", Silent"}`}
+              : `${node.name}: No replica${node.responds ? "" : ", Unreachable"}`}
           </title>
           <NodeMark role={replica?.role} trouble={trouble} radius={layout.nodeRadius} label={label} />
         </g>

@@ -29,7 +29,7 @@ export function Summary({ status }: { status: ClusterStatus }): ReactNode {
       <Stat
         label="Nodes responding"
         value={`${nodes.length - silent.length} of ${nodes.length}`}
-        detail={silent.length === 0 ? `In ${plural(status.regions.length, "region")}` : `Silent: ${some(silent)}`}
+        detail={silent.length === 0 ? `In ${plural(status.regions.length, "region")}` : `Unreachable: ${some(silent)}`}
       />
       <Stat
         label="Leaders elected"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { api } from "../api/http";
+import { matcherOf } from "../lib/wordFilter";
 
 export const LINES_MAX = 500;
 
@@ -62,12 +63,8 @@ export async function readAccountAudit(signal: AbortSignal): Promise<AuditLog> {
   return { lines, missing_nodes: [] };
 }
 
-/** Whether each word of the filter occurs in some field. */
+/** Whether each word of the filter occurs in some field, and no `-word`. */
 export function matches(line: AuditLine, filter: string): boolean {
   const { who, from, what, database, origin, result, reason } = line;
-  const text = [who, from, what, database, origin, result, reason].join(" ").toLowerCase();
-  return filter
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => text.includes(word));
+  return matcherOf(filter)(who, from, what, database, origin, result, reason);
 }

@@ -100,7 +100,7 @@ test("only the latest events are kept, each with its own id", () => {
 test("a region is as stale as its stalest replica that responds", () => {
   const europe = (status: ClusterStatus) => summarize(status.regions[1], status.groups[0]);
   expect(europe(statusOf("us-1"))).toMatchObject({ staleness: "≤ 300 ms", isFlowing: true, detail: "2 learners" });
-  expect(europe(statusOf("us-1", ["eu-2"]))).toMatchObject({ staleness: "≤ 200 ms", detail: "1 of 2 silent" });
-  expect(europe(statusOf("us-1", ["eu-1", "eu-2"]))).toMatchObject({ staleness: "silent", isFlowing: false });
+  expect(europe(statusOf("us-1", ["eu-2"]))).toMatchObject({ staleness: "≤ 200 ms", detail: "1 of 2 unreachable" });
+  expect(europe(statusOf("us-1", ["eu-1", "eu-2"]))).toMatchObject({ staleness: "no answer", isFlowing: false });
   expect(europe(statusOf(undefined))).toMatchObject({ isFlowing: false, tone: "warning" });
 });

@@ -35,7 +35,7 @@ export function summarize(region: Region, group: Group): RegionSummary {
   if (isSource && group.leader === undefined) {
     detail = "No leader";
   } else if (silentNodes > 0) {
-    detail = `${silentNodes} of ${region.nodes.length} silent`;
+    detail = `${silentNodes} of ${region.nodes.length} unreachable`;
   } else if (voters > 0) {
     detail = `${region.name === group.home ? "Home · " : ""}${plural(voters, "voter")}`;
   }
@@ -44,7 +44,7 @@ export function summarize(region: Region, group: Group): RegionSummary {
     isSource,
     isFlowing: group.leader !== undefined && healthy.length > 0,
     tone: responding.length === 0 ? "danger" : isImpaired ? "warning" : "accent",
-    staleness: worst ? formatStaleness(worst.staleness_millis) : responding.length === 0 ? "silent" : "unknown",
+    staleness: worst ? formatStaleness(worst.staleness_millis) : responding.length === 0 ? "no answer" : "unknown",
     detail,
   };
 }

@@ -17,7 +17,7 @@ export const REPLICA_LOOKS: Record<Replica["state"], Look> = {
   hindered: { label: "Hindered", tone: "warning", icon: TriangleAlert },
   missing: { label: "Missing", tone: "warning", icon: CircleSlash },
   stopped: { label: "Stopped", tone: "danger", icon: CircleX },
-  silent: { label: "Silent", tone: "danger", icon: WifiOff },
+  silent: { label: "Unreachable", tone: "danger", icon: WifiOff },
 };
 
 export const GROUP_LOOKS: Record<Group["state"], Look> = {

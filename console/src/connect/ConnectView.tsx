@@ -4,6 +4,7 @@ import { Lock, LockOpen, RotateCw } from "lucide-react";
 import { Fragment, useState, type ReactNode } from "react";
 import { useCaller, type Caller } from "../api/caller";
 import { useDatabase, type Database } from "../api/database";
+import { issuedTokens, secretsQuery, type Secrets } from "../api/secrets";
 import { useSession } from "../api/session";
 import { plural } from "../lib/format";
 import { Button } from "../ui/Button";
@@ -13,7 +14,6 @@ import { messageOf, Notice, QueryView } from "../ui/states";
 import "./connect.css";
 import { loginsOf, ownLogin, render, type Addresses, type Login } from "./logins";
 import { RotateDialog } from "./RotateDialog";
-import { issuedTokens, secretsQuery, type Secrets } from "./secrets";
 import { SnippetCard } from "./SnippetCard";
 import { urlWithToken } from "./snippets";
 

@@ -2,9 +2,9 @@
 import { useQueryClient } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useDatabase } from "../api/database";
+import { rotateTokens, secretsQuery, type Rotation } from "../api/secrets";
 import { ConfirmDialog } from "../ui/dialogs";
 import { toast } from "../ui/toast";
-import { rotateTokens, secretsQuery, type Rotation } from "./secrets";
 
 interface RotateDialogProps {
   onRotated: (rotation: Rotation) => void;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Caller } from "../api/caller";
+import type { Secrets } from "../api/secrets";
 import { MASK } from "../ui/copy";
-import type { Secrets } from "./secrets";
 import type { Target } from "./snippets";
 
 /** One way to log in to a database. Whatever the caller may not see is absent. */

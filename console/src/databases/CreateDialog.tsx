@@ -5,15 +5,15 @@ import { useLocation } from "wouter";
 import { useCaller } from "../api/caller";
 import type { Database } from "../api/database";
 import { api, ApiError } from "../api/http";
-import { keepIssued, type Secrets } from "../connect/secrets";
+import { keepIssued, type Secrets } from "../api/secrets";
 import { paths } from "../lib/paths";
 import { randomHex } from "../lib/randomHex";
 import { FormDialog } from "../ui/dialogs";
 import { Checkbox, Select, TextField } from "../ui/fields";
 import { messageOf, QueryView } from "../ui/states";
 import { toast } from "../ui/toast";
-import { PlanLimits } from "./Facts";
 import { nameError, planLabel, plansQuery, regionsQuery, type Placement } from "./options";
+import { PlanLimits } from "./PlanLimits";
 import { RegionPicker } from "./RegionPicker";
 
 /** Returns a function that creates a database. Calling it again after an unknown outcome creates no second one. */

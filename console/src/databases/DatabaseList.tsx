@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { ChevronFirst, ChevronLast, ChevronLeft, ChevronRight, DatabaseZap, Plus, SearchX, X } from "lucide-react";
+import { DatabaseZap, Plus, SearchX, X } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import type { Database } from "../api/database";
@@ -9,9 +9,10 @@ import { formatCount } from "../lib/format";
 import { sessionValue } from "../lib/sessionValue";
 import { useDebounced } from "../lib/useDebounced";
 import { useTitle } from "../lib/useTitle";
-import { Button, IconButton } from "../ui/Button";
-import { TextField } from "../ui/fields";
+import { Button } from "../ui/Button";
+import { FilterField } from "../ui/FilterField";
 import { Card, PageHeader } from "../ui/layout";
+import { PageButtons } from "../ui/PageButtons";
 import { EmptyState, Notice, QueryView } from "../ui/states";
 import { CreateDialog } from "./CreateDialog";
 import "./databases.css";
@@ -55,21 +56,21 @@ async function loadPage(filter: Filter, signal: AbortSignal): Promise<Page> {
 function Pager({ page, onOffset }: { page: Page; onOffset: (offset: number) => void }): ReactNode {
   const { offset } = page.filter;
   const last = lastOffsetOf(page.total);
-  const steps = [
-    { icon: ChevronFirst, label: "First page", to: 0 },
-    { icon: ChevronLeft, label: "Previous page", to: Math.max(0, offset - PAGE_SIZE) },
-    { icon: ChevronRight, label: "Next page", to: Math.min(last, offset + PAGE_SIZE) },
-    { icon: ChevronLast, label: "Last page", to: last },
-  ];
   return (
     <div className="row databases-pager">
       <span className="grow muted small" role="status">
         {formatCount(offset + 1)}–{formatCount(offset + page.databases.length)} of {formatCount(page.total)}
       </span>
-      {last > 0 &&
-        steps.map(({ to, ...step }) => (
-          <IconButton key={step.label} {...step} isDisabled={to === offset} onPress={() => onOffset(to)} />
-        ))}
+      {last > 0 && (
+        <PageButtons
+          isFirst={offset === 0}
+          isLast={offset >= last}
+          onFirst={() => onOffset(0)}
+          onPrevious={() => onOffset(Math.max(0, offset - PAGE_SIZE))}
+          onNext={() => onOffset(Math.min(last, offset + PAGE_SIZE))}
+          onLast={() => onOffset(last)}
+        />
+      )}
     </div>
   );
 }
@@ -79,7 +80,7 @@ export default function DatabaseList(): ReactNode {
   const caller = useCaller();
   const [isCreating, setCreating] = useState(false);
   const [filter, setFilter] = useState(() => lastFilter.read() ?? NO_FILTER);
-  useEffect(() => lastFilter.write(filter), [filter]);
+  useEffect(() => lastFilter.writeIfRoom(filter), [filter]);
   const applied = { ...filter, search: useDebounced(filter.search.trim()) };
   const query = useQuery({
     queryKey: ["databases", applied],
@@ -88,9 +89,9 @@ export default function DatabaseList(): ReactNode {
     refetchInterval: REFRESH_MILLIS,
   });
   const isBlank = query.data?.total === 0 && query.data.filter.search === "" && query.data.filter.owner === undefined;
-  const createButton = (label: string): ReactNode =>
+  const createButton = (label: string, variant: "primary" | "secondary" = "primary"): ReactNode =>
     caller.canManage && (
-      <Button variant="primary" icon={Plus} onPress={() => setCreating(true)}>
+      <Button variant={variant} icon={Plus} onPress={() => setCreating(true)}>
         {label}
       </Button>
     );
@@ -101,7 +102,7 @@ export default function DatabaseList(): ReactNode {
         <EmptyState icon={DatabaseZap} title="No databases yet" action={createButton("Create your first database")}>
           {caller.canManage
             ? "Pick a name and a region, and connect with any Redis client or over HTTP a few seconds later."
-            : "This credential cannot create databases. Sign in with one that can, or ask the owner."}
+            : "Your key or token cannot create databases. Sign in with one that can, or ask the owner."}
         </EmptyState>
       );
     }
@@ -129,7 +130,7 @@ export default function DatabaseList(): ReactNode {
       <PageHeader
         title="Databases"
         description={caller.operator ? "The databases of all owners in this cluster." : undefined}
-        actions={createButton("Create database")}
+        actions={createButton("Create database", isBlank ? "secondary" : "primary")}
       />
       <DeletionNotice />
       {query.data?.isStale && (
@@ -140,11 +141,9 @@ export default function DatabaseList(): ReactNode {
       )}
       {!isBlank && (
         <div className="row" role="search">
-          <TextField
+          <FilterField
             className="databases-search"
-            type="search"
             label="Search databases"
-            isLabelHidden
             placeholder="Search by name or id"
             maxLength={SEARCH_LENGTH_MAX}
             value={filter.search}

@@ -17,7 +17,7 @@ export function DeletionNotice(): ReactNode {
   const repeat = useMutation({
     mutationFn: (id: string) => deleteDatabase(id, client),
     onSuccess: () => {
-      toast("The deletion is confirmed");
+      toast("Confirmed the deletion");
       dismiss();
     },
   });

@@ -2,7 +2,7 @@
 import type { QueryClient } from "@tanstack/react-query";
 import { databasePath } from "../api/database";
 import { api, ApiError } from "../api/http";
-import { issuedTokens } from "../connect/secrets";
+import { issuedTokens } from "../api/secrets";
 import { sessionValue } from "../lib/sessionValue";
 
 /** A deletion with an unknown outcome. The list offers to repeat it, because the database's page may be gone. */

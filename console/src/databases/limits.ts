@@ -29,7 +29,7 @@ export const LIMITS: readonly Limit[] = [
   { field: "script_steps", label: "Steps per script", format: formatCount, unset: NODE_DEFAULT },
   {
     field: "time_per_minute_millis",
-    label: "Slow commands per minute",
+    label: "Slow time per minute",
     unit: SECONDS,
     format: formatDuration,
     zero: "No limit",

@@ -4,12 +4,13 @@ import { Plus, RefreshCw } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { useRedis, type Redis } from "../api/redis";
 import { asArray, asBytes, asNumber, asPairs } from "../api/resp";
-import { fromEscaped, fromLatin1, toEscaped, toLatin1, type Bytes } from "../lib/bytes";
+import { fromLatin1, toEscaped, toLatin1, type Bytes } from "../lib/bytes";
 import { formatCount, formatTime, plural } from "../lib/format";
+import { filterGlob } from "../lib/glob";
 import { useDebounced } from "../lib/useDebounced";
 import { IconButton } from "../ui/Button";
 import { BytesText } from "../ui/BytesText";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Card, Table } from "../ui/layout";
 import { QueryView } from "../ui/states";
 
@@ -27,9 +28,12 @@ interface ActiveChannels {
 export const channelsKey = (databaseId: string): string[] => ["database", databaseId, "diagnostics", "channels"];
 
 async function readChannels(redis: Redis, search: string, signal: AbortSignal): Promise<ActiveChannels> {
-  const glob = fromLatin1(`*${toLatin1(fromEscaped(search)).replace(/[*?[\]\\]/g, "\\$&")}*`);
+  const glob = filterGlob(search);
   const [listed, patterns] = await redis.readAll(
-    [search === "" ? ["PUBSUB", "CHANNELS"] : ["PUBSUB", "CHANNELS", glob], ["PUBSUB", "NUMPAT"]],
+    [
+      ["PUBSUB", "CHANNELS", ...(glob ? [glob] : [])],
+      ["PUBSUB", "NUMPAT"],
+    ],
     signal,
   );
   const names = asArray(listed).map((name) => toLatin1(asBytes(name)));
@@ -76,14 +80,7 @@ export function Channels({ canSubscribe, onSubscribe }: ChannelsProps): ReactNod
     >
       {(filter !== "" || search !== "" || query.isPlaceholderData || (data?.total ?? 0) >= FILTERED_MIN) && (
         <div className="diagnostics-toolbar">
-          <TextField
-            label="Filter channels"
-            isLabelHidden
-            type="search"
-            placeholder="Part of a name"
-            value={filter}
-            onChange={setFilter}
-          />
+          <FilterField label="Filter channels" placeholder="Name or pattern" value={filter} onChange={setFilter} />
         </div>
       )}
       <QueryView query={query} what="the channels">

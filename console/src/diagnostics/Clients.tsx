@@ -7,11 +7,12 @@ import { formatBytes, formatCount, formatDuration, plural } from "../lib/format"
 import { useDebounced } from "../lib/useDebounced";
 import { IconButton } from "../ui/Button";
 import { ConfirmDialog } from "../ui/dialogs";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Badge, Card, Table } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState } from "../ui/states";
 import { toast } from "../ui/toast";
-import { ListView, MissingNodes } from "./parts";
+import { ListView } from "./parts";
 import { isForbidden, usePolledList, useRoute, type Client, type ConnectedClients } from "./routes";
 import { useSorting, type Column } from "./sorting";
 
@@ -72,7 +73,7 @@ function Cells({ client }: { client: Client }): ReactNode {
 
 function describeCount({ clients, total }: ConnectedClients): string {
   const shown = Math.min(clients.length, ROWS_MAX);
-  const sortedAmong = clients.length < total ? `, sorted among the oldest ${formatCount(clients.length)}` : "";
+  const sortedAmong = clients.length < total ? `; only the oldest ${formatCount(clients.length)} are sorted` : "";
   return shown < total
     ? `${formatCount(shown)} of ${plural(total, "client")}${sortedAmong}. Filter to find others.`
     : plural(total, "client");
@@ -89,7 +90,7 @@ export function Clients(): ReactNode {
 
   async function kill(client: Client): Promise<void> {
     await api(`${path}/${client.id}`, { method: "DELETE" }).finally(() => void query.refetch());
-    toast("The client is disconnected");
+    toast("Disconnected the client");
   }
 
   const empty = search ? (
@@ -103,15 +104,13 @@ export function Clients(): ReactNode {
   );
   return (
     <>
-      <MissingNodes nodes={query.data?.missing_nodes} what="clients" />
+      <MissingNodes nodes={query.data?.missing_nodes}>Their clients are not shown.</MissingNodes>
       <Card title="Clients" description="The connections to this database on all nodes." isFlush>
         {!isForbidden(query.error) && (
           <div className="row diagnostics-toolbar">
-            <TextField
+            <FilterField
               className="diagnostics-filter"
               label="Filter clients"
-              isLabelHidden
-              type="search"
               placeholder="Name, address, node or user"
               maxLength={SEARCH_CHARS_MAX}
               value={filter}

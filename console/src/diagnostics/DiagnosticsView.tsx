@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Flame, Radio, ScrollText, Timer, Users } from "lucide-react";
 import type { ReactNode } from "react";
-import { Redirect, useLocation } from "wouter";
 import { useDatabase } from "../api/database";
 import { paths } from "../lib/paths";
-import { NavTabs } from "../ui/layout";
+import { Sections } from "../ui/Sections";
 import { Clients } from "./Clients";
 import "./diagnostics.css";
 import { HotKeys } from "./HotKeys";
@@ -22,16 +21,14 @@ const VIEWS = [
 
 export default function DiagnosticsView(): ReactNode {
   const base = paths.database(useDatabase().database_id, "diagnostics");
-  const [location] = useLocation();
-  const tabs = VIEWS.map((view) => ({ ...view, href: `${base}/${view.name}` }));
-  const current = tabs.find(({ href }) => href === location);
-  if (current === undefined) {
-    return <Redirect to={`${base}/slowlog`} replace />;
-  }
   return (
-    <div className="stack diagnostics">
-      <NavTabs label="Diagnostics" variant="pills" tabs={tabs} />
-      <current.component key={current.href} />
-    </div>
+    <Sections label="Diagnostics" base={base} sections={VIEWS}>
+      {(tabs, content) => (
+        <div className="stack diagnostics">
+          {tabs}
+          {content}
+        </div>
+      )}
+    </Sections>
   );
 }

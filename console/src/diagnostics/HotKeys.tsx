@@ -8,12 +8,14 @@ import { api } from "../api/http";
 import { fromBase64 } from "../lib/bytes";
 import { formatCompact, formatCount, formatTime, plural } from "../lib/format";
 import { paths } from "../lib/paths";
+import { Bar } from "../ui/Bar";
 import { Button } from "../ui/Button";
 import { BytesText } from "../ui/BytesText";
 import { Segmented } from "../ui/fields";
 import { Badge, Card, Table } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState, ErrorState, Loading } from "../ui/states";
-import { Forbidden, MissingNodes } from "./parts";
+import { Forbidden } from "./parts";
 import { isForbidden, useRoute, type HotKey, type HotKeySample } from "./routes";
 
 const DURATIONS = ["1", "3", "10"].map((value) => ({ value, label: `${value} s` }));
@@ -69,9 +71,7 @@ function Keys({ sample }: { sample: HotKeySample }): ReactNode {
               <div className="truncate">
                 <KeyName hot={hot} />
               </div>
-              <div className="diagnostics-bar" aria-hidden>
-                <div style={{ width: `${(100 * hot.commands) / hottest.commands}%` }} />
-              </div>
+              <Bar share={hot.commands / hottest.commands} />
             </th>
             <td className="number wide-only">{formatCount(hot.commands)}</td>
             <td className="number">{formatCompact(hot.commands / sample.seconds)}</td>
@@ -117,7 +117,7 @@ export function HotKeys(): ReactNode {
 
   return (
     <>
-      <MissingNodes nodes={data?.missing_nodes} what="commands" />
+      <MissingNodes nodes={data?.missing_nodes}>Their commands are not shown.</MissingNodes>
       <Card
         title="Hot keys"
         description={

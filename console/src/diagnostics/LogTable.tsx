@@ -3,10 +3,11 @@ import { Download, Eraser, SearchX } from "lucide-react";
 import { useLayoutEffect, useMemo, useRef, useState, type ReactNode } from "react";
 import { download } from "../lib/download";
 import { formatCount, plural } from "../lib/format";
+import { matcherOf } from "../lib/wordFilter";
 import { Button } from "../ui/Button";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { EmptyState } from "../ui/states";
-import { matcherOf, type Line, type LiveLog } from "./log";
+import { type Line, type LiveLog } from "./log";
 import { TextDialog } from "./parts";
 
 const ROW_PIXELS = 30;
@@ -132,11 +133,9 @@ export function LogTable({ log, columns, children }: LogTableProps): ReactNode {
   return (
     <>
       <div className="row diagnostics-toolbar">
-        <TextField
+        <FilterField
           className="diagnostics-filter"
           label={`Filter ${noun}s`}
-          isLabelHidden
-          type="search"
           placeholder="Filter; -word excludes"
           value={filter}
           onChange={setFilter}
@@ -151,7 +150,7 @@ export function LogTable({ log, columns, children }: LogTableProps): ReactNode {
           isDisabled={lines.length === 0}
           onPress={() => download(`${noun}s.tsv`, fileOf(lines))}
         >
-          Save
+          Download
         </Button>
         <Button variant="quiet" icon={Eraser} onPress={log.clear}>
           Clear

@@ -5,11 +5,12 @@ import { useEventStream, type ServerEvent } from "../api/events";
 import { plural } from "../lib/format";
 import { Button } from "../ui/Button";
 import { Badge, Card } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState, messageOf, Notice } from "../ui/states";
 import { commandText } from "./commandText";
 import { useLiveLog, type Entry } from "./log";
 import { LogTable } from "./LogTable";
-import { Forbidden, MissingNodes } from "./parts";
+import { Forbidden } from "./parts";
 import { isForbidden, useRoute, type Coverage, type MonitorEvent } from "./routes";
 
 const COLUMNS = { source: "Node", detail: "Client", text: "Command" };
@@ -65,7 +66,7 @@ export function Monitor(): ReactNode {
       {error && !isForbidden(error) && (
         <Notice tone="danger">The monitor has stopped. {messageOf(error)} Start it again to continue.</Notice>
       )}
-      <MissingNodes nodes={live?.missing_nodes} what="commands" />
+      <MissingNodes nodes={live?.missing_nodes}>Their commands are not shown.</MissingNodes>
       {dropped > 0 && (
         <Notice tone="warning">
           The monitor could not keep up, and has left out {plural(dropped, "command")}. The database ran them as usual.

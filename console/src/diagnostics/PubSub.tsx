@@ -9,6 +9,7 @@ import { asNumber } from "../api/resp";
 import { fromEscaped } from "../lib/bytes";
 import { plural } from "../lib/format";
 import { Button } from "../ui/Button";
+import { ESCAPES_HINT } from "../ui/BytesText";
 import { TextField } from "../ui/fields";
 import { Card } from "../ui/layout";
 import { ChangeError, EmptyState } from "../ui/states";
@@ -51,6 +52,7 @@ function Publish(): ReactNode {
           Publish
         </Button>
       </Form>
+      {channel.includes("\\") && <p className="field-hint">In the channel, {ESCAPES_HINT}</p>}
       <ChangeError error={publish.error} />
     </Card>
   );

@@ -4,15 +4,16 @@ import { useMemo, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { api } from "../api/http";
 import { formatCount, formatDateTime, formatDuration, formatTime, plural } from "../lib/format";
+import { matcherOf } from "../lib/wordFilter";
 import { Button } from "../ui/Button";
 import { ConfirmDialog } from "../ui/dialogs";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Card, Table } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { EmptyState } from "../ui/states";
 import { toast } from "../ui/toast";
 import { commandText } from "./commandText";
-import { matcherOf } from "./log";
-import { ListView, MissingNodes, TextDialog } from "./parts";
+import { ListView, TextDialog } from "./parts";
 import { usePolledList, useRoute, type Coverage, type SlowCommand, type SlowCommands } from "./routes";
 import { useSorting, type Column } from "./sorting";
 
@@ -67,11 +68,9 @@ function Commands({ log }: { log: SlowCommands }): ReactNode {
   return (
     <>
       <div className="row diagnostics-toolbar">
-        <TextField
+        <FilterField
           className="diagnostics-filter"
           label="Filter slow commands"
-          isLabelHidden
-          type="search"
           placeholder="Filter; -word excludes"
           value={filter}
           onChange={setFilter}
@@ -136,12 +135,12 @@ export function SlowLog(): ReactNode {
     if (missing.length > 0) {
       throw new Error(`no answer from ${missing.join(", ")}, where entries may remain. The other nodes are reset`);
     }
-    toast("The slow log is reset");
+    toast("Reset the slow log");
   }
 
   return (
     <>
-      <MissingNodes nodes={query.data?.missing_nodes} what="slow commands" />
+      <MissingNodes nodes={query.data?.missing_nodes}>Their slow commands are not shown.</MissingNodes>
       <Card
         title="Slow log"
         description={query.data ? describeThresholds(query.data) : "Slow commands from all nodes."}

@@ -5,7 +5,7 @@ import { Form } from "react-aria-components";
 import { useEventStream, type ServerEvent } from "../api/events";
 import { fromEscaped, toEscaped } from "../lib/bytes";
 import { Button, IconButton } from "../ui/Button";
-import { BytesText } from "../ui/BytesText";
+import { BytesText, ESCAPES_HINT } from "../ui/BytesText";
 import { Segmented, TextField } from "../ui/fields";
 import { Badge, Card } from "../ui/layout";
 import { messageOf } from "../ui/states";
@@ -116,7 +116,11 @@ export function Subscriptions({ subscriptions, onAdd, ...handlers }: Subscriptio
           isLabelHidden
           isMono
           placeholder={isPattern ? "orders.*" : "orders"}
-          hint={isFull && `At most ${SUBSCRIPTIONS_MAX} at a time. A pattern covers many channels.`}
+          hint={
+            isFull
+              ? `At most ${SUBSCRIPTIONS_MAX} at a time. A pattern covers many channels.`
+              : name.includes("\\") && ESCAPES_HINT
+          }
           value={name}
           onChange={setName}
         />

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { fromBase64, toEscaped, toText, type Bytes } from "../lib/bytes";
+import { fromBase64, toEscaped, utf8Prefix, type Bytes } from "../lib/bytes";
 import { formatBytes } from "../lib/format";
 import type { Entry } from "./log";
 
 /** A multiple of 3, so that it ends a group of base64 digits. */
 export const MESSAGE_BYTES_MAX = 48 * 1024;
-
-const UTF8_BYTES_MAX = 4;
 
 export interface Subscription {
   command: "subscribe" | "psubscribe";
@@ -23,12 +21,6 @@ export function pathOf({ command, name }: Subscription): string {
 export type PubSubEvent =
   { kind: "subscribed" } | { kind: "message"; entry: Entry } | { kind: "error"; reason: string };
 
-/** Cuts before a character rather than inside it, which would make the text look binary. */
-function withoutPartialCharacter(bytes: Bytes): Bytes {
-  const cuts = Array.from({ length: UTF8_BYTES_MAX }, (_, back) => bytes.subarray(0, bytes.length - back));
-  return cuts.find((cut) => toText(cut) !== undefined) ?? bytes;
-}
-
 function entryOf(channel: string, message: string, epochMillis: number): Entry {
   const size = (message.length / 4) * 3 - (message.endsWith("==") ? 2 : Number(message.endsWith("=")));
   const start = fromBase64(message.slice(0, (MESSAGE_BYTES_MAX / 3) * 4));
@@ -36,7 +28,7 @@ function entryOf(channel: string, message: string, epochMillis: number): Entry {
     epochMillis,
     source: toEscaped(fromBase64(channel)),
     detail: formatBytes(size),
-    text: size > MESSAGE_BYTES_MAX ? `${toEscaped(withoutPartialCharacter(start))}…` : toEscaped(start),
+    text: size > MESSAGE_BYTES_MAX ? `${toEscaped(utf8Prefix(start, start.length))}…` : toEscaped(start),
   };
 }
 

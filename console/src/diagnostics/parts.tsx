@@ -1,30 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { UseQueryResult } from "@tanstack/react-query";
 import { Lock } from "lucide-react";
-import { Fragment, type ReactNode } from "react";
+import { type ReactNode } from "react";
 import { Button } from "../ui/Button";
 import { CopyButton } from "../ui/copy";
 import { Dialog } from "../ui/dialogs";
-import { EmptyState, messageOf, Notice, QueryView } from "../ui/states";
+import { Facts } from "../ui/Facts";
+import { EmptyState, messageOf, QueryView } from "../ui/states";
 import { isForbidden } from "./routes";
-
-/** @param what completes "Their ... are not shown" */
-export function MissingNodes({ nodes = [], what }: { nodes?: readonly string[]; what: string }): ReactNode {
-  return (
-    nodes.length > 0 && (
-      <Notice tone="warning">
-        No answer from <b>{nodes.join(", ")}</b>. {nodes.length === 1 ? "Its" : "Their"} {what} are not shown.
-      </Notice>
-    )
-  );
-}
 
 export function Forbidden({ error }: { error: Error }): ReactNode {
   const isUserDenied = error.message.startsWith("NOPERM ");
   return (
-    <EmptyState icon={Lock} title="Your credential does not allow this">
+    <EmptyState icon={Lock} title="Your key or token does not allow this">
       {messageOf(error.message.replace(/^NOPERM /, ""))}
-      {isUserDenied && " Sign in with a credential that may write, or allow the command with ACL SETUSER."}
+      {isUserDenied && " Sign in with one that may write, or allow the command with ACL SETUSER."}
     </EmptyState>
   );
 }
@@ -49,14 +39,7 @@ interface TextDialogProps {
 export function TextDialog({ title, text, facts, onClose }: TextDialogProps): ReactNode {
   return (
     <Dialog title={title} isWide onClose={onClose}>
-      <dl className="diagnostics-facts">
-        {Object.entries(facts).map(([name, value]) => (
-          <Fragment key={name}>
-            <dt className="muted">{name}</dt>
-            <dd className="wrap">{value}</dd>
-          </Fragment>
-        ))}
-      </dl>
+      <Facts facts={Object.entries(facts)} />
       <div className="copy-field diagnostics-text">
         <code className="grow wrap">{text}</code>
         <CopyButton text={text} what={`the ${title.toLowerCase()}`} />

@@ -12,11 +12,11 @@ import { DeleteKeyDialog } from "./keyDialogs";
 import type { Name } from "./keyList";
 import { KeyListPane } from "./KeyListPane";
 import { KeyPane } from "./KeyPane";
+import "./keys.css";
 import { NewKeyDialog } from "./NewKeyDialog";
 import type { BranchRow } from "./tree";
 import { useKeyBrowser } from "./useKeyBrowser";
 import { useSelectedKey } from "./useSelectedKey";
-import "./keys.css";
 
 type OpenDialog = { kind: "new" } | { kind: "key"; name: Name } | BranchRow;
 
@@ -117,7 +117,7 @@ export default function DataView(): ReactNode {
       {dialog?.kind === "new" && (
         <NewKeyDialog
           onCreated={(name) => {
-            toast("Key created");
+            toast("Created the key");
             openNew(name);
           }}
           onClose={closeDialog}

@@ -41,7 +41,7 @@ export class KeyCursor {
       const keys = asPairs(found).map(([name, type]) => listedKey(toLatin1(asBytes(name)), typeOf(type)));
       return { keys, next: asText(next) };
     } catch (error) {
-      if (this.count > 1 && error instanceof RedisError && /^ERR max (reply|request) size/.test(error.message)) {
+      if (this.count > 1 && error instanceof RedisError && error.isTooLarge) {
         this.count = Math.ceil(this.count / 4);
         return undefined;
       }

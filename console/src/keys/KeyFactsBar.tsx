@@ -1,33 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
 import { MemoryStick, Timer } from "lucide-react";
-import { useEffect, useRef, useState, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useRedis } from "../api/redis";
 import type { Bytes } from "../lib/bytes";
-import { formatBytes, formatDateTime, formatDuration } from "../lib/format";
+import { formatBytes } from "../lib/format";
 import { Button } from "../ui/Button";
 import { ChangeError } from "../ui/states";
 import { toast } from "../ui/toast";
+import { Countdown } from "../values/common/Countdown";
 import { setTtl, type KeyFacts } from "./keyCommands";
 import { TtlDialog } from "./keyDialogs";
-
-/** The last instant that a `Date` can hold. A TTL can reach beyond it. */
-const DATE_MILLIS_MAX = 8.64e15;
-
-function Countdown({ expiresAt }: { expiresAt: number }): ReactNode {
-  const [now, setNow] = useState(Date.now);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), 1000);
-    return () => clearInterval(timer);
-  }, []);
-  const seconds = Math.ceil((expiresAt - now) / 1000);
-  return (
-    <span role="timer" title={expiresAt <= DATE_MILLIS_MAX ? `Expires ${formatDateTime(expiresAt)}` : undefined}>
-      {seconds > 0 ? formatDuration(seconds * 1000) : "0 s"}
-    </span>
-  );
-}
 
 /** A key's memory and TTL, with the controls that change the TTL. */
 export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: () => void }): ReactNode {
@@ -39,7 +23,7 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
   const persist = useMutation({
     mutationFn: () => setTtl(redis, name, undefined),
     onSuccess: () => {
-      toast("TTL removed");
+      toast("Removed the TTL");
       // The pressed button is about to disappear.
       if (buttons.current?.contains(document.activeElement)) {
         buttons.current.querySelector("button")?.focus();

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { FolderTree, KeyRound, List, Lock, Plus, RefreshCw, Search, SearchX, X } from "lucide-react";
+import { FolderTree, List, Lock, Plus, RefreshCw, Search, SearchX, X } from "lucide-react";
 import { useMemo, useRef, useState, useSyncExternalStore, type ReactNode } from "react";
 import { Button as AriaButton } from "react-aria-components";
 import { toLatin1 } from "../lib/bytes";
+import { prefixFilter } from "../lib/glob";
 import { Button, IconButton } from "../ui/Button";
 import { BytesText } from "../ui/BytesText";
 import { Select, TextField } from "../ui/fields";
@@ -11,7 +12,7 @@ import type { Name } from "./keyList";
 import { ONE_STEP, type ScanState } from "./KeyScan";
 import { KeyTree } from "./KeyTree";
 import { KEY_TYPES } from "./keyTypes";
-import { prefixFilter } from "./pattern";
+import { NoKeys } from "./NoKeys";
 import { ScanFooter } from "./ScanFooter";
 import { listRows, revealing, treeRows, type Expansion, type Row } from "./tree";
 import { TypeBadge } from "./TypeBadge";
@@ -34,13 +35,14 @@ function Denied({ browser }: { browser: KeyBrowser }): ReactNode {
       {browser.exact === null && <Notice tone="warning">No key has this name.</Notice>}
       {browser.exactError && <Notice tone="danger">{messageOf(browser.exactError)}</Notice>}
       <EmptyState icon={Lock} title="You may not list keys">
-        This credential may read keys, but not run SCAN. Type a key’s exact name above to open it.
+        You may read keys, but not run SCAN. Type a key’s exact name above to open it.
       </EmptyState>
     </>
   );
 }
 
-function NoRows({ browser, state }: { browser: KeyBrowser; state: ScanState }): ReactNode {
+function NoRows(props: { browser: KeyBrowser; state: ScanState; onCreate?: () => void }): ReactNode {
+  const { browser, state, onCreate } = props;
   const { scan } = browser;
   if (state.status === "scanning") {
     return <Loading label="Scanning" />;
@@ -56,11 +58,7 @@ function NoRows({ browser, state }: { browser: KeyBrowser; state: ScanState }): 
     );
   }
   if (scan.filter.glob === undefined && scan.filter.type === undefined) {
-    return (
-      <EmptyState icon={KeyRound} title="No keys yet">
-        This database is empty. Refresh the list once something has written to it.
-      </EmptyState>
-    );
+    return <NoKeys onCreate={onCreate} />;
   }
   const clear = (): void => {
     browser.setText("");
@@ -162,7 +160,7 @@ export function KeyListPane({ browser, selected, onOpen, onCreate, onDelete }: K
       )}
       {rows.length === 0 || isDenied ? (
         <div className="keys-placeholder">
-          {isDenied ? <Denied browser={browser} /> : <NoRows browser={browser} state={state} />}
+          {isDenied ? <Denied browser={browser} /> : <NoRows onCreate={onCreate} browser={browser} state={state} />}
         </div>
       ) : (
         <KeyTree

@@ -71,7 +71,7 @@ export function KeyPane({ name, onSeen, onRenamed, onDelete, onBack }: KeyPanePr
     </EmptyState>
   ) : (
     <EmptyState icon={Ghost} title={last ? "This key no longer exists" : "This key does not exist"} action={checkAgain}>
-      It may have expired, or been deleted, renamed or evicted. A collection also goes with its last element.
+      It may have expired, or been deleted, renamed or evicted. A collection is deleted with its last element.
     </EmptyState>
   );
 

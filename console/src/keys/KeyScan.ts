@@ -129,5 +129,5 @@ function isFull(keys: KeyList): boolean {
 }
 
 function isDenial(error: unknown): boolean {
-  return error instanceof RedisError && error.message.startsWith("NOPERM");
+  return error instanceof RedisError && error.isDenied;
 }

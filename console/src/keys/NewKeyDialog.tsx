@@ -2,13 +2,15 @@
 import { useState, type ReactNode } from "react";
 import { useRedis } from "../api/redis";
 import { fromEscaped, type Bytes } from "../lib/bytes";
+import { ESCAPES_HINT } from "../ui/BytesText";
 import { FormDialog } from "../ui/dialogs";
 import { Select, TextField } from "../ui/fields";
+import { scoreProblem } from "../values/collections/sortedSet";
+import { jsonProblem } from "../values/common/jsonSyntax";
+import { NO_TTL, parseTtl } from "../values/common/ttl";
+import { TtlField } from "../values/common/TtlField";
 import { createKey, type FirstValue } from "./keyCommands";
-import { NAME_HINT } from "./keyDialogs";
 import { KEY_TYPES, type KeyType } from "./keyTypes";
-import { NO_TTL, parseTtl } from "./ttl";
-import { TtlField } from "./TtlField";
 
 const VALUE_LABELS: Record<KeyType, string> = {
   string: "Value",
@@ -21,17 +23,9 @@ const VALUE_LABELS: Record<KeyType, string> = {
 };
 
 /** The text is only checked, and sent as it was typed, so that long numbers stay exact. */
-function jsonError(text: string): string | null {
-  try {
-    JSON.parse(text);
-    return null;
-  } catch (error) {
-    return `This is not JSON: ${error instanceof Error ? error.message : String(error)}`;
-  }
-}
-
-function scoreError(text: string): string | null {
-  return /^[+-]?(inf|(\d+\.?\d*|\.\d+)(e[+-]?\d+)?)$/i.test(text.trim()) ? null : "Enter a number, inf or -inf.";
+function jsonError(text: string): string | undefined {
+  const problem = jsonProblem(text);
+  return problem && `This is not JSON: ${problem}`;
 }
 
 export function NewKeyDialog(props: { onCreated: (name: Bytes) => void; onClose: () => void }): ReactNode {
@@ -51,11 +45,11 @@ export function NewKeyDialog(props: { onCreated: (name: Bytes) => void; onClose:
   };
   return (
     <FormDialog title="New key" submitLabel="Create key" onSubmit={create} onClose={props.onClose}>
-      <div className="keys-field-pair">
+      <div className="field-pair">
         <TextField
           label="Name"
           placeholder="user:42"
-          hint={NAME_HINT}
+          hint={ESCAPES_HINT}
           value={name}
           onChange={setName}
           isMono
@@ -64,8 +58,10 @@ export function NewKeyDialog(props: { onCreated: (name: Bytes) => void; onClose:
         />
         <Select label="Type" options={KEY_TYPES} value={type} onChange={setType} />
       </div>
-      {(type === "hash" || type === "stream") && <TextField label="First field" isRequired {...bind("field")} />}
-      {type === "zset" && <TextField label="Score" validate={scoreError} {...bind("score")} />}
+      {(type === "hash" || type === "stream") && (
+        <TextField label="First field" hint={ESCAPES_HINT} isRequired {...bind("field")} />
+      )}
+      {type === "zset" && <TextField label="Score" validate={(text) => scoreProblem(text.trim())} {...bind("score")} />}
       <TextField
         key={type}
         label={VALUE_LABELS[type]}

@@ -2,9 +2,9 @@
 import type { Redis } from "../api/redis";
 import { asNumber } from "../api/resp";
 import { fromLatin1 } from "../lib/bytes";
+import { prefixGlob } from "../lib/glob";
 import { KeyCursor } from "./KeyCursor";
 import type { Name } from "./keyList";
-import { prefixGlob } from "./pattern";
 
 /** The size of one UNLINK, with its framing. It is far below any usual limit on requests. */
 const BATCH_BYTES = 32 << 10;
@@ -16,7 +16,7 @@ export interface Deletion {
   deleted: number;
   examined: number;
   error?: unknown;
-  /** The keys of an UNLINK that failed. It may have deleted some: its reply can be lost, and it runs home by home. */
+  /** The keys of an UNLINK that failed. It may have deleted some: its reply can be lost, and each home runs its part. */
   inDoubt: number;
 }
 

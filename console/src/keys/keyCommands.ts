@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Argument, Redis } from "../api/redis";
-import { asNumber } from "../api/resp";
-import type { Bytes } from "../lib/bytes";
+import { asNumber, RedisError } from "../api/resp";
+import { fromEscaped, type Bytes } from "../lib/bytes";
 import { typeOf, type KeyType } from "./keyTypes";
 
 export interface KeyFacts {
@@ -35,6 +35,7 @@ export async function readKey(redis: Redis, name: Bytes, signal: AbortSignal): P
 /** What a new key starts with. A type uses `field` or `score` only if its elements have one. */
 export interface FirstValue {
   value: string;
+  /** With escapes, as all names. */
   field: string;
   score: string;
 }
@@ -44,7 +45,7 @@ function creation(type: KeyType, { value, field, score }: FirstValue): Argument[
     case "string":
       return ["SET", value];
     case "hash":
-      return ["HSET", field, value];
+      return ["HSET", fromEscaped(field), value];
     case "list":
       return ["RPUSH", value];
     case "set":
@@ -52,7 +53,7 @@ function creation(type: KeyType, { value, field, score }: FirstValue): Argument[
     case "zset":
       return ["ZADD", score.trim(), value];
     case "stream":
-      return ["XADD", "*", field, value];
+      return ["XADD", "*", fromEscaped(field), value];
     case "json":
       return ["JSON.SET", "$", value];
   }
@@ -85,6 +86,21 @@ export async function setTtl(redis: Redis, name: Bytes, ttlMillis: number | unde
   // PERSIST answers 0 both for a missing key and for one without a TTL.
   const [exists] = await redis.writeAll([["EXISTS", name], change]);
   if (asNumber(exists) === 0) {
-    throw new Error("The key does not exist any more. It has expired or was deleted.");
+    throw new Error("This key no longer exists.");
+  }
+}
+
+/** False if the new name is taken and may not be replaced. */
+export async function renameKey(redis: Redis, name: Bytes, newName: Bytes, replaces: boolean): Promise<boolean> {
+  try {
+    return (await redis.write([replaces ? "RENAME" : "RENAMENX", name, newName])) !== 0n;
+  } catch (error) {
+    const message = error instanceof RedisError ? error.message : "";
+    if (message.startsWith("CROSSREGION")) {
+      throw new Error("The new name belongs to another home of this database. Choose a name with the same prefix.", {
+        cause: error,
+      });
+    }
+    throw message === "ERR no such key" ? new Error("This key no longer exists. Nothing was renamed.") : error;
   }
 }

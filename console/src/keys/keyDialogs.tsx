@@ -3,15 +3,13 @@ import { useState, type ReactNode } from "react";
 import { useRedis } from "../api/redis";
 import { asNumber } from "../api/resp";
 import { equalBytes, fromEscaped, toEscaped, type Bytes } from "../lib/bytes";
-import { BytesText } from "../ui/BytesText";
+import { BytesText, ESCAPES_HINT } from "../ui/BytesText";
 import { ConfirmDialog, FormDialog } from "../ui/dialogs";
 import { Checkbox, TextField } from "../ui/fields";
 import { toast } from "../ui/toast";
-import { setTtl } from "./keyCommands";
-import { NO_TTL, parseTtl } from "./ttl";
-import { TtlField } from "./TtlField";
-
-export const NAME_HINT = "Write any byte as \\xHH, and a backslash as \\\\.";
+import { NO_TTL, parseTtl } from "../values/common/ttl";
+import { TtlField } from "../values/common/TtlField";
+import { renameKey, setTtl } from "./keyCommands";
 
 interface KeyDialogProps {
   name: Bytes;
@@ -35,13 +33,11 @@ export function RenameDialog({ name, onRenamed, onClose }: KeyDialogProps & { on
   const replaces = isTaken && conflict.replaces;
   const target = fromEscaped(text);
   const rename = async (): Promise<void> => {
-    if (replaces) {
-      await redis.write(["RENAME", name, target]);
-    } else if (asNumber(await redis.write(["RENAMENX", name, target])) === 0) {
+    if (!(await renameKey(redis, name, target, replaces))) {
       setConflict({ text, replaces: false });
       throw new Error("A key with this name already exists. Choose another name, or replace that key.");
     }
-    toast("Key renamed");
+    toast("Renamed the key");
     onRenamed(target);
   };
   return (
@@ -53,7 +49,7 @@ export function RenameDialog({ name, onRenamed, onClose }: KeyDialogProps & { on
       onSubmit={rename}
       onClose={onClose}
     >
-      <TextField label="New name" hint={NAME_HINT} value={text} onChange={setText} isMono isRequired autoFocus />
+      <TextField label="New name" hint={ESCAPES_HINT} value={text} onChange={setText} isMono isRequired autoFocus />
       {isTaken && (
         <Checkbox
           label="Replace the existing key"
@@ -75,7 +71,11 @@ export function TtlDialog({ name, onChanged, onClose }: KeyDialogProps & { onCha
       title="Set TTL"
       submitLabel="Set TTL"
       isSubmitDisabled={millis === undefined}
-      onSubmit={() => setTtl(redis, name, millis).then(onChanged)}
+      onSubmit={async () => {
+        await setTtl(redis, name, millis);
+        toast("Changed the TTL");
+        onChanged();
+      }}
       onClose={onClose}
     >
       <p className="muted">The key is deleted when this time has passed.</p>
@@ -88,7 +88,7 @@ export function DeleteKeyDialog({ name, onDeleted, onClose }: KeyDialogProps & {
   const redis = useRedis();
   const remove = async (): Promise<void> => {
     const count = asNumber(await redis.write(["UNLINK", name]));
-    toast(count === 0 ? "The key was already gone" : "Key deleted");
+    toast(count === 0 ? "This key no longer exists" : "Deleted the key");
     onDeleted();
   };
   return (

@@ -4,11 +4,11 @@ import { useEffect, useMemo, useState } from "react";
 import { useRedis } from "../api/redis";
 import { asNumber } from "../api/resp";
 import { fromEscaped, type Bytes } from "../lib/bytes";
+import { filterGlob } from "../lib/glob";
 import { useDebounced } from "../lib/useDebounced";
 import { whenVisible } from "../lib/visibility";
 import { KeyScan, ONE_STEP } from "./KeyScan";
 import { typeOf, type KeyType } from "./keyTypes";
-import { filterGlob } from "./pattern";
 
 export interface KeyBrowser {
   /** The filter as it is being typed. */

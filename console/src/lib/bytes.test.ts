@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from "vitest";
-import { fromBase64, fromEscaped, fromText, toBase64Url, toEscaped, toText } from "./bytes";
+import { fromBase64, fromEscaped, fromText, toBase64Url, toEscaped, toText, utf8Prefix } from "./bytes";
 
 const ALL_BYTES = Uint8Array.from({ length: 256 }, (_, i) => i);
 
@@ -18,4 +18,9 @@ test("readable text stays, and invisible characters are escaped", () => {
 
 test("invalid UTF-8 is not text", () => {
   expect(toText(Uint8Array.of(0xff))).toBeUndefined();
+});
+
+test("a prefix ends before a partial character, unless the bytes are binary anyway", () => {
+  expect(toText(utf8Prefix(fromText("a😀b"), 4))).toBe("a");
+  expect(utf8Prefix(ALL_BYTES, 200)).toHaveLength(200);
 });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 /** A Redis string: any bytes. */
 export type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -10,6 +11,7 @@ const lossyDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\\]/gu;
 const NAMED_ESCAPES: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
 const CHUNK_BYTES = 0x2000;
+export const UTF8_BYTES_MAX = 4;
 
 export function fromText(text: string): Bytes {
   return encoder.encode(text);
@@ -70,6 +72,17 @@ export function toEscaped(bytes: Bytes): string {
   return text === undefined
     ? toLatin1(bytes).replace(/[^ -~]|\\/g, (char) => NAMED_ESCAPES[char] ?? hexEscapes(fromLatin1(char)))
     : text.replace(UNPRINTABLE, (char) => NAMED_ESCAPES[char] ?? hexEscapes(fromText(char)));
+}
+
+/** In double quotes, as redis-cli reads it. */
+export function toQuoted(bytes: Bytes): string {
+  return `"${toEscaped(bytes).replaceAll('"', '\\"')}"`;
+}
+
+/** At most `max` bytes. Cuts before a character rather than inside it, which would make the text look binary. */
+export function utf8Prefix(bytes: Bytes, max: number): Bytes {
+  const cuts = Array.from({ length: UTF8_BYTES_MAX }, (_, back) => bytes.subarray(0, max - back));
+  return cuts.find((cut) => toText(cut) !== undefined) ?? bytes.subarray(0, max);
 }
 
 /** Decodes `\xHH`, `\n`, `\r`, `\t` and `\\`. Any other backslash stands for itself. */

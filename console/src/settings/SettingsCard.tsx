@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReactNode } from "react";
 import { Form } from "react-aria-components";
-import { Facts, type Fact } from "../databases/Facts";
 import { Button } from "../ui/Button";
+import { Facts, type Fact } from "../ui/Facts";
 import { Card } from "../ui/layout";
 import { ChangeError } from "../ui/states";
 import { useLockReason } from "./lock";

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Archive, Globe, Shield, SlidersHorizontal, Trash2, Users } from "lucide-react";
 import type { ReactNode } from "react";
-import { Redirect, useLocation } from "wouter";
 import { useDatabase } from "../api/database";
 import { paths } from "../lib/paths";
-import { NavTabs } from "../ui/layout";
+import { Sections } from "../ui/Sections";
 import { Notice } from "../ui/states";
 import { AccessSettings } from "./AccessSettings";
 import { BackupSettings } from "./BackupSettings";
@@ -27,22 +26,18 @@ const SECTIONS = [
 export default function SettingsView(): ReactNode {
   const base = paths.database(useDatabase().database_id, "settings");
   const lockReason = useLockReason();
-  const [location] = useLocation();
-  const tabs = SECTIONS.filter(({ name }) => name !== "delete" || lockReason === undefined).map((section) => ({
-    ...section,
-    href: `${base}/${section.name}`,
-  }));
-  const current = tabs.find(({ href }) => href === location);
-  if (current === undefined) {
-    return location.startsWith(base) && <Redirect to={`${base}/general`} replace />;
-  }
+  const sections = SECTIONS.filter(({ name }) => name !== "delete" || lockReason === undefined);
   return (
-    <div className="settings-layout">
-      <NavTabs label="Settings" tabs={tabs} variant="pills" />
-      <div className="stack">
-        {lockReason && <Notice>{lockReason}</Notice>}
-        <current.component />
-      </div>
-    </div>
+    <Sections label="Settings" base={base} sections={sections}>
+      {(tabs, content) => (
+        <div className="settings-layout">
+          {tabs}
+          <div className="stack">
+            {lockReason && <Notice>{lockReason}</Notice>}
+            {content}
+          </div>
+        </div>
+      )}
+    </Sections>
   );
 }

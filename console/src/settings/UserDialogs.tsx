@@ -48,6 +48,7 @@ export function CreateUserDialog(props: { onCreated: (user: Credentials) => void
     <FormDialog title="Create a user" submitLabel="Create" onSubmit={create} onClose={props.onClose}>
       <TextField label="Name" value={name} onChange={setName} error={userNameError(name)} isRequired autoFocus />
       <div className="field">
+        <label aria-hidden>Permissions</label>
         <Segmented
           label="Permissions"
           options={[...PRESETS, { value: "custom", label: "Custom" }]}

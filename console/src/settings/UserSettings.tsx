@@ -8,7 +8,7 @@ import { useRedis } from "../api/redis";
 import { formatCount } from "../lib/format";
 import { Button, IconButton } from "../ui/Button";
 import { ConfirmDialog } from "../ui/dialogs";
-import { TextField } from "../ui/fields";
+import { FilterField } from "../ui/FilterField";
 import { Badge, Card, Table } from "../ui/layout";
 import { EmptyState, QueryView } from "../ui/states";
 import { useLockReason } from "./lock";
@@ -40,14 +40,14 @@ function UserTable(props: { users: User[]; onAction?: (action: Action, user: Use
   return (
     <>
       {(users.length > USERS_SHOWN || search !== "") && (
-        <TextField
-          className="card-body"
-          type="search"
-          label="Search users"
-          hint={`Showing ${formatCount(Math.min(matches.length, USERS_SHOWN))} of ${formatCount(users.length)}`}
-          value={search}
-          onChange={setSearch}
-        />
+        <div className="card-body">
+          <FilterField
+            label="Search users"
+            hint={`Showing ${formatCount(Math.min(matches.length, USERS_SHOWN))} of ${formatCount(users.length)}`}
+            value={search}
+            onChange={setSearch}
+          />
+        </div>
       )}
       <Table label="Users">
         <thead>
@@ -70,7 +70,9 @@ function UserTable(props: { users: User[]; onAction?: (action: Action, user: Use
                   {!user.isEnabled && <Badge tone="warning">Disabled</Badge>}
                 </div>
                 <code className="muted wrap settings-rules">
-                  {user.rules.length > RULES_SHOWN ? `${user.rules.slice(0, RULES_SHOWN)}…` : user.rules}
+                  {(user.rules.length > RULES_SHOWN ? `${user.rules.slice(0, RULES_SHOWN)}…` : user.rules)
+                    .split(/( )/)
+                    .map((part, i) => (part === " " ? part : <span key={i}>{part}</span>))}
                 </code>
               </th>
               {onAction && (
@@ -165,7 +167,7 @@ export function UserSettings(): ReactNode {
   ) : (
     <Card isFlush>
       <EmptyState icon={Lock} title="Users are hidden">
-        Listing them is an administrative command, which your credential may not run. Sign in with one that may write.
+        Listing them is an administrative command, which your key or token may not run. Sign in with one that may write.
       </EmptyState>
     </Card>
   );

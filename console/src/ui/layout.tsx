@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LucideIcon } from "lucide-react";
-import type { ReactNode } from "react";
+import { useEffect, useRef, type ReactNode } from "react";
 import { Link, useLocation } from "wouter";
 
 export type Tone = "neutral" | "accent" | "success" | "warning" | "danger" | "info" | "pink";
@@ -95,8 +95,17 @@ export function NavTabs(props: { label: string; tabs: readonly Tab[]; variant?: 
   const current = tabs
     .filter(({ href }) => `${location}/`.startsWith(`${href}/`))
     .sort((a, b) => b.href.length - a.href.length)[0];
+  const nav = useRef<HTMLElement>(null);
+  // On a narrow screen the row scrolls.
+  useEffect(() => {
+    const row = nav.current;
+    const link = row?.querySelector("[aria-current]");
+    if (row && link) {
+      row.scrollLeft += link.getBoundingClientRect().right - row.getBoundingClientRect().right + row.clientWidth / 3;
+    }
+  }, [current?.href]);
   return (
-    <nav className={`tabs ${variant}`} aria-label={label}>
+    <nav ref={nav} className={`tabs ${variant}`} aria-label={label}>
       {tabs.map((tab) => (
         <Link key={tab.href} href={tab.href} aria-current={tab === current ? "page" : undefined}>
           {tab.icon && <tab.icon aria-hidden className="wide-only" />}

@@ -14,7 +14,7 @@ interface ChartProps {
   series: readonly { label: string; values: Values }[];
 }
 
-/** A time series. Its legend shows the values under the pointer, or else the latest. */
+/** A time series. Its legend shows the values under the pointer, or else the latest known ones. */
 export function Chart({ title, style, times, series }: ChartProps): ReactNode {
   const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(undefined);
@@ -31,20 +31,19 @@ export function Chart({ title, style, times, series }: ChartProps): ReactNode {
 
   useEffect(() => plot.current?.setData([times, ...series.map(({ values }) => values)]), [times, series]);
 
-  const index = cursor ?? times.length - 1;
   const format = (value: number | null | undefined): string => (typeof value === "number" ? style.format(value) : "–");
   const peaks = series.map(({ label, values }) => `${label}: peak ${format(Math.max(0, ...values.map(Number)))}`);
   return (
     <section className="card usage-chart" aria-label={title}>
       <div className="usage-chart-title">
         <h2>{title}</h2>
-        {cursor !== undefined && <span className="muted small">{formatDateTime((times[index] ?? 0) * 1000)}</span>}
+        {cursor !== undefined && <span className="muted small">{formatDateTime((times[cursor] ?? 0) * 1000)}</span>}
       </div>
       <dl className="usage-legend">
         {series.map(({ label, values }, i) => (
           <div key={label} className={`tone-${style.tones[i] ?? "neutral"}`}>
             <dt>{label}</dt>
-            <dd>{format(values[index])}</dd>
+            <dd>{format(cursor === undefined ? values.findLast((value) => value !== null) : values[cursor])}</dd>
           </div>
         ))}
       </dl>

@@ -98,8 +98,9 @@ export function DailyUsage(): ReactNode {
       title="Daily usage"
       description={
         prices &&
-        `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ${prices.per_gib_bandwidth} per GiB of ` +
-          `bandwidth, ${prices.per_gib_month} per GiB-month`
+        `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ${prices.per_gib_bandwidth} ${prices.currency} per GiB of ` +
+          `bandwidth, ${prices.per_gib_month} ${prices.currency} per GiB stored for a month. ` +
+          "Storage is counted in byte-hours."
       }
       actions={<Select label="Month" isLabelHidden options={months()} value={month} onChange={setMonth} />}
       isFlush

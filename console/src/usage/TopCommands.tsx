@@ -2,9 +2,9 @@
 import { ListOrdered } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../lib/format";
+import { Bar } from "../ui/Bar";
 import { Card, Table } from "../ui/layout";
 import { EmptyState } from "../ui/states";
-import { Bar } from "./Bar";
 import { commandTotals, type Statistics } from "./statistics";
 
 const COMMANDS_MAX = 8;

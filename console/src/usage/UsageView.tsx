@@ -6,10 +6,11 @@ import { api } from "../api/http";
 import { formatBytes, formatCount, formatDateTime } from "../lib/format";
 import { Segmented } from "../ui/fields";
 import { Stat, Stats } from "../ui/layout";
+import { MissingNodes } from "../ui/MissingNodes";
 import { messageOf, Notice, QueryView } from "../ui/states";
 import { Charts } from "./Charts";
 import { DailyUsage } from "./DailyUsage";
-import { epochMillisOf, formatMoney, lastTenMinutes, type Statistics } from "./statistics";
+import { epochMillisOf, formatCents, lastTenMinutes, type Statistics } from "./statistics";
 import { TopCommands } from "./TopCommands";
 import "./usage.css";
 
@@ -27,7 +28,7 @@ function Totals({ statistics }: { statistics: Statistics }): ReactNode {
   const { db_memory_threshold: limit, has_prices: hasPrices, budget } = useDatabase();
   const show = (value: number | undefined, format: (value: number) => string): string =>
     value === undefined ? "–" : format(value);
-  const money = (amount: number): string => formatMoney(amount, statistics.currency ?? "");
+  const money = (amount: number): string => formatCents(amount, statistics.currency ?? "");
   return (
     <Stats>
       <Stat
@@ -38,7 +39,7 @@ function Totals({ statistics }: { statistics: Statistics }): ReactNode {
       <Stat
         label="Memory"
         value={show(statistics.current_storage, formatBytes)}
-        detail={limit > 0 ? `Of ${formatBytes(limit)}` : "No limit of its own"}
+        detail={limit > 0 ? `Of ${formatBytes(limit)}` : "No limit"}
       />
       <Stat label="Bandwidth" value={show(statistics.total_monthly_bandwidth, formatBytes)} detail="This month" />
       {hasPrices && (
@@ -63,11 +64,7 @@ function Warnings({ statistics }: { statistics: Statistics }): ReactNode {
       {statistics.usage_error && (
         <Notice tone="warning">The totals are unavailable. {messageOf(statistics.usage_error)}</Notice>
       )}
-      {statistics.missing_nodes.length > 0 && (
-        <Notice tone="warning">
-          The charts leave out nodes that did not answer: {statistics.missing_nodes.join(", ")}.
-        </Notice>
-      )}
+      <MissingNodes nodes={statistics.missing_nodes}>The charts leave them out.</MissingNodes>
     </>
   );
 }

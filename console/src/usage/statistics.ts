@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 export interface DataPoint {
   /** As in `2027-01-31 15:12:50 +0000 UTC`. */
   x: string;
@@ -80,7 +81,7 @@ export function hitRates({ hits, misses }: Pick<Statistics, "hits" | "misses">):
 export function commandTotals({ command_counts }: Statistics): { name: string; calls: number }[] {
   return command_counts
     .map((command) => ({
-      name: command.metric_identifier.toUpperCase(),
+      name: command.metric_identifier.toUpperCase().replace("|", " "),
       calls: command.data_points.reduce((sum, { y }) => sum + y, 0),
     }))
     .filter(({ calls }) => calls > 0)
@@ -92,4 +93,9 @@ export function formatMoney(amount: number | string, currency: string): string {
   const value = Number(amount);
   const digits = value > 0 && value < 1 ? 6 : 2;
   return `${value.toLocaleString("en-US", { minimumFractionDigits: 2, maximumFractionDigits: digits })} ${currency}`;
+}
+
+/** For a headline. */
+export function formatCents(amount: number, currency: string): string {
+  return amount > 0 && amount < 0.01 ? `< 0.01 ${currency}` : formatMoney(amount.toFixed(2), currency);
 }

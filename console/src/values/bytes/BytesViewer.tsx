@@ -6,9 +6,9 @@ import { formatBytes, formatCount } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
 import { CopyButton } from "../../ui/copy";
 import { Segmented, type Option } from "../../ui/fields";
+import { JsonCode } from "../common/JsonCode";
+import { jsonProblem } from "../common/jsonSyntax";
 import { JumpField } from "../common/PagedTable";
-import { JsonCode } from "../json/JsonCode";
-import { jsonProblem } from "../json/syntax";
 import { toEscapedLines } from "./draft";
 import { hexDump, PAGE_BYTES, pageCount, type BytesPage } from "./pages";
 

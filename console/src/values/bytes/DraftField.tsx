@@ -5,12 +5,11 @@ import { useState, type ReactNode } from "react";
 import { FileTrigger } from "react-aria-components";
 import { formatBytes } from "../../lib/format";
 import { Button } from "../../ui/Button";
+import { ESCAPES_HINT } from "../../ui/BytesText";
 import { Segmented, TextField, type Option } from "../../ui/fields";
 import { ChangeError, Notice } from "../../ui/states";
 import { bytesOf, draftOf, problemOf, type Draft, type Notation, type TypedDraft } from "./draft";
 import { draftOfFile } from "./files";
-
-export const ESCAPES_HINT = "\\xHH is one byte; \\r, \\n, \\t and \\\\ work too.";
 
 const NOTATIONS: Option<Notation>[] = [
   { value: "text", label: "Text" },

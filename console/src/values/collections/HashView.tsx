@@ -1,38 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Timer } from "lucide-react";
-import { useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { fromEscaped } from "../../lib/bytes";
-import { formatDuration } from "../../lib/format";
 import { useDebounced } from "../../lib/useDebounced";
-import { BytesText } from "../../ui/BytesText";
+import { BytesText, ESCAPES_HINT } from "../../ui/BytesText";
 import { TextField } from "../../ui/fields";
+import { FilterField } from "../../ui/FilterField";
 import { Badge } from "../../ui/layout";
 import { bytesOf, draftOf, EMPTY_DRAFT } from "../bytes/draft";
-import { DraftField, ESCAPES_HINT } from "../bytes/DraftField";
+import { DraftField } from "../bytes/DraftField";
 import { ElementCell, labelOf } from "../bytes/ElementCell";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
+import { Countdown } from "../common/Countdown";
 import { ChangeDialog, EditDialog, RemoveDialog } from "../common/dialogs";
-import { FilterField, PagedTable, RowActions, type Column } from "../common/PagedTable";
+import { PagedTable, RowActions, type Column } from "../common/PagedTable";
 import { isWhole } from "../common/paging";
+import { NO_TTL, parseTtl, type TtlInput } from "../common/ttl";
+import { TtlField } from "../common/TtlField";
 import { addField, editField, readField, readFields, removeField, type Field } from "./hash";
 
 function secondsUntil(epochMillis: number): number {
   return Math.ceil((epochMillis - Date.now()) / 1000);
-}
-
-function Countdown({ toMillis }: { toMillis: number }): ReactNode {
-  const [, setTick] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setTick((tick) => tick + 1), 1000);
-    return () => clearInterval(timer);
-  }, []);
-  const seconds = secondsUntil(toMillis);
-  return (
-    <Badge tone={seconds > 0 ? "warning" : "danger"} icon={Timer}>
-      {seconds > 0 ? formatDuration(seconds * 1000) : "expired"}
-    </Badge>
-  );
 }
 
 const COLUMNS: Column<Field>[] = [
@@ -43,24 +32,23 @@ const COLUMNS: Column<Field>[] = [
 const TTL_COLUMN: Column<Field> = {
   title: "TTL",
   className: "value-medium",
-  cell: ({ expiresAtMillis }) => expiresAtMillis !== undefined && <Countdown toMillis={expiresAtMillis} />,
+  cell: ({ expiresAtMillis }) =>
+    expiresAtMillis !== undefined && (
+      <Badge tone="warning" icon={Timer}>
+        <Countdown key={expiresAtMillis} expiresAt={expiresAtMillis} />
+      </Badge>
+    ),
 };
 
-function ttlOf(text: string): number | "none" {
-  return text === "" ? "none" : Number(text);
-}
-
-function TtlField(props: { value: string; onChange: (value: string) => void; hint: string }): ReactNode {
-  const isValid = /^([1-9]\d{0,9})?$/.test(props.value);
-  const error = isValid ? undefined : "Enter a whole number from 1 to 9999999999, or nothing.";
-  return <TextField {...props} label="TTL in seconds" inputMode="numeric" placeholder="No expiry" error={error} />;
+function ttlOf(input: TtlInput): number | "none" {
+  return parseTtl(input).millis ?? "none";
 }
 
 function AddDialog(): ReactNode {
   const { target } = useValue();
   const [name, setName] = useState("");
   const [draft, setDraft] = useState(EMPTY_DRAFT);
-  const [ttl, setTtl] = useState("");
+  const [ttl, setTtl] = useState(NO_TTL);
   return (
     <ChangeDialog
       title="Add a field"
@@ -80,7 +68,7 @@ function EditFieldDialog({ field: { name, value, expiresAtMillis } }: { field: F
   const { target } = useValue();
   const [draft, setDraft] = useState(() => draftOf(value.bytes));
   const [remaining] = useState(expiresAtMillis === undefined ? "" : String(Math.max(1, secondsUntil(expiresAtMillis))));
-  const [ttl, setTtl] = useState<string>();
+  const [ttl, setTtl] = useState<TtlInput>();
   return (
     <EditDialog
       title={`Edit the field ${labelOf(name.bytes)}`}
@@ -94,7 +82,12 @@ function EditFieldDialog({ field: { name, value, expiresAtMillis } }: { field: F
       }}
     >
       <DraftField label="Value" draft={draft} onChange={setDraft} autoFocus />
-      <TtlField value={ttl ?? remaining} onChange={setTtl} hint="The field keeps its expiry unless you change this." />
+      <TtlField
+        value={ttl ?? { ...NO_TTL, amount: remaining }}
+        isStored={ttl === undefined}
+        onChange={setTtl}
+        hint="The field keeps its expiry unless you change this."
+      />
     </EditDialog>
   );
 }
@@ -119,7 +112,7 @@ export function HashView(): ReactNode {
   return (
     <>
       <div className="value-toolbar">
-        <FilterField label="Filter fields" value={typed} onChange={setTyped} />
+        <FilterField className="value-filter" label="Filter fields" value={typed} onChange={setTyped} />
         <AddButton label="Add field" dialog={<AddDialog />} />
       </div>
       <PagedTable

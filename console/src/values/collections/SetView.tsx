@@ -3,13 +3,14 @@ import { useState, type ReactNode } from "react";
 import type { Bytes } from "../../lib/bytes";
 import { useDebounced } from "../../lib/useDebounced";
 import { BytesText } from "../../ui/BytesText";
+import { FilterField } from "../../ui/FilterField";
 import { bytesOf, draftOf, EMPTY_DRAFT } from "../bytes/draft";
 import { DraftField } from "../bytes/DraftField";
 import { ElementCell, labelOf } from "../bytes/ElementCell";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
 import { ChangeDialog, EditDialog, RemoveDialog } from "../common/dialogs";
-import { FilterField, PagedTable, RowActions, type Column } from "../common/PagedTable";
+import { PagedTable, RowActions, type Column } from "../common/PagedTable";
 import { isWhole, type Element } from "../common/paging";
 import { addMember, readMembers, removeMember, replaceMember } from "./set";
 
@@ -62,7 +63,7 @@ export function SetView(): ReactNode {
   return (
     <>
       <div className="value-toolbar">
-        <FilterField label="Filter members" value={typed} onChange={setTyped} />
+        <FilterField className="value-filter" label="Filter members" value={typed} onChange={setTyped} />
         <AddButton label="Add member" dialog={<AddDialog />} />
       </div>
       <PagedTable

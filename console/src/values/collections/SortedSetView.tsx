@@ -3,13 +3,14 @@ import { useState, type ReactNode } from "react";
 import { useDebounced } from "../../lib/useDebounced";
 import { BytesText } from "../../ui/BytesText";
 import { Segmented, TextField, type Option } from "../../ui/fields";
+import { FilterField } from "../../ui/FilterField";
 import { bytesOf, draftOf, EMPTY_DRAFT } from "../bytes/draft";
 import { DraftField } from "../bytes/DraftField";
 import { ElementCell, labelOf } from "../bytes/ElementCell";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
 import { ChangeDialog, EditDialog, RemoveDialog } from "../common/dialogs";
-import { FilterField, PagedTable, RowActions, type Column } from "../common/PagedTable";
+import { PagedTable, RowActions, type Column } from "../common/PagedTable";
 import { isWhole } from "../common/paging";
 import {
   addScored,
@@ -107,7 +108,7 @@ export function SortedSetView(): ReactNode {
   return (
     <>
       <div className="value-toolbar">
-        <FilterField label="Filter members" value={typed} onChange={setTyped} />
+        <FilterField className="value-filter" label="Filter members" value={typed} onChange={setTyped} />
         {isFiltered ? (
           <span className="muted small">Matches are not sorted</span>
         ) : (

@@ -13,7 +13,7 @@ export interface Field {
   expiresAtMillis?: number;
 }
 
-/** Seconds from now, or what to do with the field's current TTL. */
+/** Milliseconds from now, or what to do with the field's current TTL. */
 export type FieldTtl = number | "keep" | "none";
 
 /** ARGV: the field, its TTL, the expected value, and the new value if it differs. */
@@ -24,13 +24,13 @@ if value ~= ARGV[3] then return 'changed' end
 value = ARGV[4] or value
 if ARGV[2] == 'keep' then redis.call('HSETEX', key, 'KEEPTTL', 'FIELDS', 1, ARGV[1], value)
 elseif ARGV[2] == 'none' then redis.call('HSET', key, ARGV[1], value)
-else redis.call('HSETEX', key, 'EX', ARGV[2], 'FIELDS', 1, ARGV[1], value) end`;
+else redis.call('HSETEX', key, 'PX', ARGV[2], 'FIELDS', 1, ARGV[1], value) end`;
 
 /** ARGV: the field, its TTL, and its value. */
 const ADD = `
 if redis.call('HEXISTS', key, ARGV[1]) == 1 then return 'exists' end
 if ARGV[2] == 'none' then redis.call('HSET', key, ARGV[1], ARGV[3])
-else redis.call('HSETEX', key, 'EX', ARGV[2], 'FIELDS', 1, ARGV[1], ARGV[3]) end`;
+else redis.call('HSETEX', key, 'PX', ARGV[2], 'FIELDS', 1, ARGV[1], ARGV[3]) end`;
 
 const REMOVE = `
 local value = redis.call('HGET', key, ARGV[1])

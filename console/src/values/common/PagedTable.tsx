@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { ChevronLeft, ChevronRight, ChevronsLeft, ChevronsRight, Inbox, Pencil, Search, Trash2 } from "lucide-react";
+import { Inbox, Pencil, Search, Trash2 } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatCount, plural } from "../../lib/format";
 import { Button, IconButton } from "../../ui/Button";
 import { TextField } from "../../ui/fields";
+import { PageButtons } from "../../ui/PageButtons";
 import { EmptyState, QueryView } from "../../ui/states";
 import { useValue } from "./context";
 import { PAGE_ROWS, type Page, type Position } from "./paging";
@@ -36,7 +37,7 @@ interface PagedTableProps<Row> {
 
 export function KeyGone(): ReactNode {
   return (
-    <EmptyState icon={Inbox} title="The key is gone">
+    <EmptyState icon={Inbox} title="This key no longer exists">
       It was deleted or has expired. Choose another key.
     </EmptyState>
   );
@@ -50,15 +51,6 @@ export function RowActions(props: { what: string; edit?: ReactNode; remove: Reac
       {props.edit && <IconButton icon={Pencil} label={`Edit ${props.what}`} onPress={() => openDialog(props.edit)} />}
       <IconButton icon={Trash2} label={`Remove ${props.what}`} onPress={() => openDialog(props.remove)} />
     </>
-  );
-}
-
-export function FilterField(props: { label: string; value: string; onChange: (value: string) => void }): ReactNode {
-  return (
-    <div className="value-filter">
-      <Search aria-hidden />
-      <TextField {...props} type="search" isLabelHidden placeholder={props.label} />
-    </div>
   );
 }
 
@@ -157,7 +149,7 @@ function Pages<Row>(props: PagedTableProps<Row>): ReactNode {
         </Button>
       );
       return (
-        <EmptyState icon={Search} title="No match in this part" action={action}>
+        <EmptyState icon={Search} title="No match so far" action={action}>
           A large collection is searched in parts, to keep the load on the database low.
         </EmptyState>
       );
@@ -197,17 +189,14 @@ function Pages<Row>(props: PagedTableProps<Row>): ReactNode {
         {(!isFirst || page?.next) && (
           <div className="value-pager">
             {isIndexed && page && <JumpField label="Go to index" onJump={(to) => jump(Math.min(to, page.total - 1))} />}
-            <IconButton icon={ChevronsLeft} label="First page" isDisabled={isFirst} onPress={() => jump(0)} />
-            <IconButton icon={ChevronLeft} label="Previous page" isDisabled={isFirst} onPress={back} />
-            <IconButton icon={ChevronRight} label="Next page" isDisabled={!page?.next} onPress={forward} />
-            {isIndexed && (
-              <IconButton
-                icon={ChevronsRight}
-                label="Last page"
-                isDisabled={!page?.next}
-                onPress={() => jump((page?.total ?? 0) - PAGE_ROWS)}
-              />
-            )}
+            <PageButtons
+              isFirst={isFirst}
+              isLast={!page?.next}
+              onFirst={() => jump(0)}
+              onPrevious={back}
+              onNext={forward}
+              onLast={isIndexed ? () => jump((page?.total ?? 0) - PAGE_ROWS) : undefined}
+            />
           </div>
         )}
       </div>

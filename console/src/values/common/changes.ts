@@ -8,7 +8,7 @@ const CONFLICTS = {
   changed: "Somebody changed this value after you loaded it.",
   removed: "This item was removed or has expired after you loaded it.",
   exists: "That name or member exists already.",
-  noKey: "The key was deleted or has expired.",
+  noKey: "This key no longer exists.",
   otherType: "The key was replaced with a value of another type.",
 };
 

@@ -9,9 +9,7 @@ export function isScriptLimit(error: unknown): error is RedisError {
 
 /** Whether a read failed only because it asked for too much at once. */
 export function isTooLarge(error: unknown): boolean {
-  return (
-    isScriptLimit(error) || (error instanceof RedisError && error.message.startsWith("ERR max request size exceeded"))
-  );
+  return isScriptLimit(error) || (error instanceof RedisError && error.isTooLarge);
 }
 
 /** Repeats a read with ever smaller counts, down to 1, while it is too large. */

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from "vitest";
 import { RedisError } from "../../api/resp";
-import { fromLatin1 } from "../../lib/bytes";
 import { shrinking } from "./limits";
-import { globOf, PAGE_ROWS, pageOfIds, pageOfScan, type Page, type Position } from "./paging";
+import { PAGE_ROWS, pageOfIds, pageOfScan, type Page, type Position } from "./paging";
 
 test.each([1, 7, 49, 50, 51, 130, 1000])(
   "pages list each element once if a scan returns %i at a time",
@@ -35,11 +34,6 @@ test("a page of IDs has a next one only if the read was full", () => {
   expect(pageOfIds(rows, PAGE_ROWS + 1, { offset: 0 }).next).toEqual({ offset: 50, cursor: "(49-0" });
   expect(pageOfIds(rows.slice(1), PAGE_ROWS + 1, { offset: 0 }).next).toBeUndefined();
   expect(pageOfIds(rows.slice(0, 3), 3, { offset: 0 }).next).toEqual({ offset: 3, cursor: "(2-0" });
-});
-
-test("a filter without wildcards is a literal substring", () => {
-  expect(globOf("a[1]\\xff\\x2a")).toEqual(fromLatin1("*a\\[1\\]\xff\\**"));
-  expect(globOf("user:*")).toBe("user:*");
 });
 
 test("only a read that is too large is repeated, down to a count of 1", async () => {

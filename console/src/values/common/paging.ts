@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Command } from "../../api/redis";
 import { asArray, asBytes, asNumber, asText, type Reply } from "../../api/resp";
-import { fromEscaped, fromLatin1, toLatin1, type Bytes } from "../../lib/bytes";
+import { type Bytes } from "../../lib/bytes";
+import { filterGlob } from "../../lib/glob";
 import type { Target } from "./context";
 import { isTooLarge, shrinking } from "./limits";
 
@@ -83,11 +84,6 @@ export async function readBatch(
   }
 }
 
-/** The glob for a filter: a pattern if the text has `*` or `?`, else a literal substring with `\xHH` escapes. */
-export function globOf(filter: string): Bytes | string {
-  return /[*?]/.test(filter) ? filter : fromLatin1(`*${toLatin1(fromEscaped(filter)).replace(/[*?[\]\\]/g, "\\$&")}*`);
-}
-
 export interface ScanBatch<Row> {
   rows: Row[];
   cursor: string;
@@ -127,7 +123,8 @@ export function scanPage<Row>(
   position: Position,
   signal?: AbortSignal,
 ): Promise<Page<Row>> {
-  const match = scan.filter === "" ? [] : ["MATCH", globOf(scan.filter)];
+  const glob = filterGlob(scan.filter);
+  const match = glob ? ["MATCH", glob] : [];
   return pageOfScan(position, async (cursor) => {
     const count = scan.filter === "" ? PAGE_ROWS : FILTERED_SCAN_COUNT;
     const { reply } = await readBatch(target, count, (n) => [scan.command, cursor, ...match, "COUNT", n], signal);

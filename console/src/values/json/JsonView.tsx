@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import "./json.css";
 import { useQuery } from "@tanstack/react-query";
 import { Eye, Pencil, Plus, Trash2 } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
@@ -10,11 +9,12 @@ import { Segmented, type Option } from "../../ui/fields";
 import { messageOf, QueryView } from "../../ui/states";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
+import { JsonCode } from "../common/JsonCode";
+import { childPath, formatJson, rangesOf, type JsonNode, type Step } from "../common/jsonSyntax";
 import { KeyGone } from "../common/PagedTable";
 import { readChildren, readRoot, ROOT } from "./commands";
 import { AddNodeDialog, OpenNodeDialog, RemoveNodeDialog } from "./dialogs";
-import { JsonCode } from "./JsonCode";
-import { childPath, formatJson, rangesOf, type JsonNode, type Step } from "./syntax";
+import "./json.css";
 import { Tree, TreeRow, type Place } from "./TreeRow";
 
 const ROW_CHARS = 300;

@@ -3,8 +3,8 @@ import { asArray, asBytes, asNumber, asText, type Reply } from "../../api/resp";
 import type { Bytes } from "../../lib/bytes";
 import { runChange } from "../common/changes";
 import type { Target } from "../common/context";
+import { childPath, parseJson, type JsonChild, type JsonNode, type Kind } from "../common/jsonSyntax";
 import { isTooLarge, shrinking } from "../common/limits";
-import { childPath, parseJson, type JsonChild, type JsonNode, type Kind } from "./syntax";
 
 export const ROOT = "$";
 

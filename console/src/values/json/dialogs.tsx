@@ -10,8 +10,8 @@ import { EDITABLE_BYTES } from "../bytes/draft";
 import { BytesDialog } from "../bytes/ElementCell";
 import { useValue } from "../common/context";
 import { ChangeDialog, EditDialog, RemoveDialog } from "../common/dialogs";
+import { formatJson, jsonProblem, type JsonNode } from "../common/jsonSyntax";
 import { addAt, editAt, readText, removeAt } from "./commands";
-import { formatJson, jsonProblem, type JsonNode } from "./syntax";
 
 const PREVIEW_BYTES = 400;
 const TITLE_CHARS = 80;

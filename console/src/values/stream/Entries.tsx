@@ -6,16 +6,16 @@ import { fromEscaped, fromText } from "../../lib/bytes";
 import { formatCount, formatDateTime } from "../../lib/format";
 import { useDebounced } from "../../lib/useDebounced";
 import { Button, IconButton } from "../../ui/Button";
-import { BytesText } from "../../ui/BytesText";
+import { BytesText, ESCAPES_HINT } from "../../ui/BytesText";
 import { Dialog } from "../../ui/dialogs";
 import { Checkbox, TextField } from "../../ui/fields";
+import { FilterField } from "../../ui/FilterField";
 import { EmptyState, Notice } from "../../ui/states";
-import { ESCAPES_HINT } from "../bytes/DraftField";
 import { ElementCell } from "../bytes/ElementCell";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
 import { ChangeDialog, RemoveDialog } from "../common/dialogs";
-import { FilterField, PagedTable, RowActions, type Column } from "../common/PagedTable";
+import { PagedTable, RowActions, type Column } from "../common/PagedTable";
 import { PAGE_ROWS } from "../common/paging";
 import { addEntry, isStreamId, readEntries, removeEntry, timeOf, type Entry } from "./commands";
 
@@ -178,7 +178,7 @@ export function Entries({ toolbar }: { toolbar: HTMLElement }): ReactNode {
     <>
       {createPortal(
         <>
-          <FilterField label="Up to ID" value={typed} onChange={setTyped} />
+          <FilterField className="value-filter" label="Up to ID" value={typed} onChange={setTyped} />
           <AddButton label="Add entry" dialog={<AddDialog />} />
         </>,
         toolbar,

@@ -5,11 +5,10 @@ import { createPortal } from "react-dom";
 import { fromEscaped, toLatin1, type Bytes } from "../../lib/bytes";
 import { formatCount, formatDuration, plural } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
-import { BytesText } from "../../ui/BytesText";
+import { BytesText, ESCAPES_HINT } from "../../ui/BytesText";
 import { Segmented, Select, TextField, type Option } from "../../ui/fields";
 import { Badge } from "../../ui/layout";
 import { EmptyState } from "../../ui/states";
-import { ESCAPES_HINT } from "../bytes/DraftField";
 import { labelOf } from "../bytes/ElementCell";
 import { AddButton } from "../common/AddButton";
 import { useValue } from "../common/context";
@@ -91,13 +90,13 @@ function CreateDialog(): ReactNode {
   );
 }
 
-function DestroyDialog({ group }: { group: Group }): ReactNode {
+function DeleteGroupDialog({ group }: { group: Group }): ReactNode {
   const { target } = useValue();
   return (
     <ChangeDialog
-      title={`Destroy the group ${labelOf(group.name)}?`}
-      submitLabel="Destroy"
-      done="Destroyed the group"
+      title={`Delete the group ${labelOf(group.name)}?`}
+      submitLabel="Delete"
+      done="Deleted the group"
       isDestructive
       onSubmit={() => destroyGroup(target, group.name)}
     >
@@ -210,8 +209,8 @@ export function Groups({ toolbar }: { toolbar: HTMLElement }): ReactNode {
         actions={(group) => (
           <IconButton
             icon={Trash2}
-            label={`Destroy ${labelOf(group.name)}`}
-            onPress={() => openDialog(<DestroyDialog group={group} />)}
+            label={`Delete ${labelOf(group.name)}`}
+            onPress={() => openDialog(<DeleteGroupDialog group={group} />)}
           />
         )}
         empty={

@@ -87,7 +87,7 @@ export async function readPage(target: Target, index: number, signal?: AbortSign
 export async function readWhole(target: Target): Promise<Bytes[]> {
   const range = await readRange(target, 0, Infinity);
   if (range === undefined) {
-    throw new Error("The key was deleted or has expired.");
+    throw new Error("This key no longer exists.");
   }
   if (range.parts.length > 1 && !range.isSteady) {
     throw new Error("The value changed during the download. Try again.");

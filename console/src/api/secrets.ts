@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { queryOptions } from "@tanstack/react-query";
-import { databasePath } from "../api/database";
-import { api, errorOf, noResponse, send } from "../api/http";
 import { sessionValue, type SessionValue } from "../lib/sessionValue";
+import { databasePath } from "./database";
+import { api, errorOf, noResponse, send } from "./http";
 
 /** The secrets in the API's description of a database. Each is absent if the node cannot or may not show it. */
 export interface Secrets {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMemo, type ReactNode } from "react";
-import { formatTokens } from "./syntax";
+import { formatTokens } from "./jsonSyntax";
 
 /** Longer documents are not coloured, since each token is a DOM node. */
 const COLOURED_TOKENS_MAX = 6000;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 /** JSON as text. Numbers are never converted, so they stay exact, and members keep their order. */
 
 export type Kind = "object" | "array" | "string" | "number" | "boolean" | "null";

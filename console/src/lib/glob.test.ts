@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from "vitest";
-import { toLatin1 } from "../lib/bytes";
-import { filterGlob, prefixFilter, prefixGlob } from "./pattern";
+import { toLatin1 } from "./bytes";
+import { filterGlob, prefixFilter, prefixGlob } from "./glob";
 
 test.each([
   ["", undefined],
   ["user", "*user*"],
   ["user:*", "user:*"],
+  ["\\xff*", "\xff*"],
   ["u[a-c]?", "u[a-c]?"],
   ["a\\*b", "*a\\*b*"],
   ["\\x2a\\xff\\n", "*\\*\xff\n*"],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from "vitest";
-import { childPath, formatJson, parseJson, rangesOf } from "./syntax";
+import { childPath, formatJson, parseJson, rangesOf } from "./jsonSyntax";
 
 test("parsing keeps numbers, the order of members and each value's source", () => {
   const { children } = parseJson('{"2":18446744073709551615,"1":[1.0,{"a\\"]":"},"}],"__proto__":null}');

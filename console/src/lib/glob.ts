@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { fromEscaped, fromLatin1, fromText, toEscaped, toLatin1, type Bytes } from "../lib/bytes";
-import type { Name } from "./keyList";
+import { fromEscaped, fromLatin1, fromText, toEscaped, toLatin1, type Bytes } from "./bytes";
 
 /** The server refuses a pattern with more than this between its first and last star. */
 const SUBSTRING_BYTES_MAX = 256;
@@ -12,13 +11,13 @@ function escapeGlob(literal: string): string {
   return literal.replace(/[*?[\]\\]/g, "\\$&");
 }
 
-/** The glob that matches exactly the names that start with a prefix. */
-export function prefixGlob(prefix: Name): Bytes {
+/** The glob that matches exactly the names that start with a prefix, given with one character per byte. */
+export function prefixGlob(prefix: string): Bytes {
   return fromLatin1(`${escapeGlob(prefix)}*`);
 }
 
 /** What to type into the filter to get {@link prefixGlob}. */
-export function prefixFilter(prefix: Name): string {
+export function prefixFilter(prefix: string): string {
   return `${toEscaped(fromLatin1(prefix)).replace(/[*?[\]]/g, "\\$&")}*`;
 }
 
