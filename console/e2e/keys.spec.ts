@@ -143,6 +143,8 @@ test("keys of all types are created, never over an existing one", async ({ page,
 
   await create("list", "list", { "First element": "kept", "Expires in (optional)": "5" });
   await expect(dialog(page).getByRole("alert")).toContainText("already exists");
+  await page.getByLabel("First element").press("Escape");
+  await expect(dialog(page)).toContainText("Press Esc again");
   await expect(page.getByLabel("First element")).toHaveValue("kept");
   expect([await database.run("LLEN", "list"), await database.run("TTL", "list")]).toEqual([1, -1]);
 });
@@ -184,6 +186,11 @@ test("a read-only token opens a key by its name, and gets no control that writes
   await page.getByLabel("Filter keys").fill("user:1");
   await page.getByRole("button", { name: "Exact match" }).click();
   await expect(page.getByRole("timer")).toBeVisible();
+  await page.getByRole("link", { name: "Connect", exact: true }).click();
+  await expect(list(page)).toBeHidden();
+  await page.getByRole("link", { name: "Data", exact: true }).click();
+  await expect(page.getByLabel("Filter keys")).toHaveValue("user:1");
+  await expect(detail(page)).toContainText(/Read from\s*us-east-\d/);
   await expect(page.getByRole("button", { name: /New key|Rename|Delete|TTL/ })).toHaveCount(0);
 });
 

@@ -66,7 +66,7 @@ export function App(): ReactNode {
   return (
     <Router hook={useHashLocation}>
       <Cache key={token}>{token === undefined ? <SignIn endedBecause={endedBecause} /> : <SignedIn />}</Cache>
-      <Toasts />
+      <Toasts key={`toasts ${token}`} />
     </Router>
   );
 }

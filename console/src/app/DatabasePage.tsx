@@ -11,8 +11,8 @@ import {
   SquareTerminal,
   type LucideIcon,
 } from "lucide-react";
-import { lazy, type ComponentType, type ReactNode } from "react";
-import { Link, Redirect } from "wouter";
+import { lazy, useState, type ComponentType, type ReactNode } from "react";
+import { Link, Redirect, useLocation } from "wouter";
 import { useCaller, type Caller } from "../api/caller";
 import { DatabaseContext, databaseQuery, type Database } from "../api/database";
 import { ApiError } from "../api/http";
@@ -69,9 +69,19 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
   const views = VIEWS.filter(({ requires }) => requires === undefined || caller[requires]);
   const view = views.find((each) => each.tab === tab);
   useTitle(`${view?.label ?? "Database"} · ${database.database_name}`);
+  const [location] = useLocation();
+  // The address of the Data tab names the selected key.
+  const [lastData, setLastData] = useState("");
+  if (location.startsWith(paths.database(id, "data")) && location !== lastData) {
+    setLastData(location);
+  }
   if (view === undefined) {
     return <Redirect to={paths.database(id)} replace />;
   }
+  const tabs = views.map((each) => {
+    const href = paths.database(id, each.tab);
+    return { ...each, href, resumeAt: lastData.startsWith(href) ? lastData : undefined };
+  });
   return (
     <DatabaseContext value={database}>
       <div className="database-header">
@@ -91,7 +101,7 @@ function Tabs({ database, tab }: { database: Database; tab?: string }): ReactNod
             {database.modifying_state && <Badge tone="warning">{database.modifying_state}</Badge>}
           </div>
         </div>
-        <NavTabs label="Database" tabs={views.map((each) => ({ ...each, href: paths.database(id, each.tab) }))} />
+        <NavTabs label="Database" tabs={tabs} />
       </div>
       <ViewBoundary key={view.tab}>
         <view.component />

@@ -57,7 +57,7 @@ function Progress({ work }: { work: Work }): ReactNode {
   return (
     <div className="row">
       <progress className="grow" aria-label={work.description} value={share} />
-      <span className="muted small">{Math.floor(100 * share)} %</span>
+      <span className="muted small">{Math.floor(100 * share)}%</span>
     </div>
   );
 }

@@ -75,7 +75,7 @@ export function Overview({ groupId }: { groupId?: string }): ReactNode {
     );
   }
   return (
-    <>
+    <div className={query.error ? "stack cluster-unconfirmed" : "stack"}>
       {query.error ? <Outage history={history} error={query.error} /> : <Alerts status={history.status} />}
       {groupId !== undefined && groupId !== group.id && (
         <Notice tone="warning">
@@ -91,6 +91,6 @@ export function Overview({ groupId }: { groupId?: string }): ReactNode {
         </div>
       </div>
       <ReplicaTable history={history} group={group} />
-    </>
+    </div>
   );
 }

@@ -6,7 +6,7 @@ import { Stat, Stats } from "../ui/layout";
 import { Notice } from "../ui/states";
 import { formatStaleness } from "./regions";
 import { groupRoute, routes } from "./routes";
-import { nodesOf, stalest, type ClusterStatus } from "./status";
+import { nodesOf, stalest, voterCount, type ClusterStatus, type Group } from "./status";
 
 const NAMES_MAX = 3;
 
@@ -22,6 +22,11 @@ export function Summary({ status }: { status: ClusterStatus }): ReactNode {
   const led = status.groups.filter((group) => group.leader !== undefined);
   const degraded = status.groups.filter((group) => group.state === "degraded");
   const healthy = status.groups.filter((group) => group.state === "healthy");
+  const states = [
+    `${plural(healthy.length, "group")} healthy`,
+    degraded.length > 0 && `${degraded.length} degraded`,
+    led.length < status.groups.length && `${status.groups.length - led.length} without a leader`,
+  ];
   const worst = stalest(status.groups.flatMap((group) => group.replicas.map((each) => ({ ...each, group: group.id }))));
   const versions = [...new Set(nodes.flatMap((node) => node.version ?? []))].sort();
   return (
@@ -34,7 +39,7 @@ export function Summary({ status }: { status: ClusterStatus }): ReactNode {
       <Stat
         label="Leaders elected"
         value={`${led.length} of ${status.groups.length}`}
-        detail={`${plural(healthy.length, "group")} healthy${degraded.length === 0 ? "" : `, ${degraded.length} degraded`}`}
+        detail={states.filter(Boolean).join(", ")}
       />
       <Stat
         label="Worst staleness"
@@ -48,6 +53,18 @@ export function Summary({ status }: { status: ClusterStatus }): ReactNode {
       />
     </Stats>
   );
+}
+
+/** Whether the groups without a leader can elect one. */
+function outlookOf(groups: readonly Group[]): string {
+  for (const group of groups.filter(({ state }) => state === "no-leader")) {
+    const absent = group.replicas.filter(({ role, state }) => role !== "learner" && state === "silent");
+    if (2 * absent.length >= voterCount(group)) {
+      const names = some(absent.map(({ node }) => node));
+      return `${group.id} cannot elect one while ${absent.length} of its ${voterCount(group)} voters are unreachable: start or reconnect ${names}.`;
+    }
+  }
+  return "An election takes a few seconds.";
 }
 
 /** What needs the operator's attention, whichever group is selected. */
@@ -64,8 +81,8 @@ export function Alerts({ status }: { status: ClusterStatus }): ReactNode {
       )}
       {leaderless[0] !== undefined && (
         <Notice tone="danger">
-          No leader, and so no writes, in <Link href={groupRoute(leaderless[0])}>{some(leaderless)}</Link>. An election
-          takes a few seconds. If this lasts, <Link href={routes.doctor}>run the doctor</Link>.
+          No leader, and so no writes, in <Link href={groupRoute(leaderless[0])}>{some(leaderless)}</Link>.{" "}
+          {outlookOf(status.groups)} If this lasts, <Link href={routes.doctor}>run the doctor</Link>.
         </Notice>
       )}
       {status.change !== undefined && (

@@ -22,7 +22,7 @@ function whyNoTokens(caller: Caller, database: Database): string {
     return "Only operators with the role admin see tokens.";
   }
   if (database.configured) {
-    return "This database’s tokens are in the nodes’ configuration files.";
+    return "This database’s tokens are in the nodes’ configuration files. The demo prints them when it starts. A database that you create shows its tokens here.";
   }
   const remedy = caller.canManage ? "If you have lost them, rotate them." : "Ask the database’s owner for one.";
   return `This node cannot show the tokens again: that needs the management.token-key that issued them. ${remedy}`;

@@ -8,6 +8,8 @@ import { CodeBlock } from "./CodeBlock";
 import { render, type Addresses, type Login } from "./logins";
 import { CLIENTS, dotEnv } from "./snippets";
 
+const INSTALL_COMMAND = /((?:npm|pip) install [\w@/-]+)/;
+
 interface SnippetCardProps {
   addresses: Addresses;
   logins: readonly [Login, ...Login[]];
@@ -53,7 +55,9 @@ export function SnippetCard({ addresses, logins }: SnippetCardProps): ReactNode 
       )}
       <div className="field">
         <CodeBlock title={client.place} what="the snippet" {...render(client.code, addresses, login, isSigned)} />
-        <p className="field-hint">{client.usage}</p>
+        <p className="field-hint">
+          {client.usage.split(INSTALL_COMMAND).map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}
+        </p>
       </div>
       <div className="field">
         <CodeBlock title=".env" what="the .env file" {...render(dotEnv, addresses, login)} />

@@ -90,7 +90,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): ReactNode {
             value={owner}
             onChange={setOwner}
             placeholder="The operators"
-            hint="Optional: an account, or team: and a team’s id."
+            hint="An account’s name, or team:ID. If it is empty, only operators see the database."
           />
         )}
       </div>

@@ -40,7 +40,7 @@ function State({ database: { asleep, modifying_state: pending } }: { database: D
     <div className="row databases-badges">
       {asleep === undefined ? (
         <span title="This node has no replica of it, and does not know whether it sleeps.">
-          <Badge>Remote</Badge>
+          <Badge>On other nodes</Badge>
         </span>
       ) : (
         <span title={asleep ? "It has left this node’s memory. The next command wakes it." : undefined}>
@@ -103,12 +103,13 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
             <td className="wide-only">
               {database.plan || "No plan"}
               <div className="muted small">
-                {formatBytes(database.db_memory_threshold)}
+                Up to {formatBytes(database.db_memory_threshold)}
                 {database.dedicated && " · dedicated"}
               </div>
             </td>
             {onOwner && (
               <td className="wide-only databases-owner">
+                {!database.customer_id && <span className="muted">–</span>}
                 {database.customer_id && (
                   <Button
                     variant="quiet"
@@ -122,6 +123,7 @@ export function DatabaseTable({ databases, onOwner }: DatabaseTableProps): React
               </td>
             )}
             <td className="wide-only number muted">
+              {database.creation_time <= 0 && "–"}
               {database.creation_time > 0 && (
                 <span title={formatDateTime(database.creation_time * 1000)}>
                   {date.format(database.creation_time * 1000)}

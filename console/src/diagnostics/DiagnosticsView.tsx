@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Flame, Radio, ScrollText, Timer, Users } from "lucide-react";
 import type { ReactNode } from "react";
+import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
 import { paths } from "../lib/paths";
 import { Sections } from "../ui/Sections";
@@ -21,8 +22,10 @@ const VIEWS = [
 
 export default function DiagnosticsView(): ReactNode {
   const base = paths.database(useDatabase().database_id, "diagnostics");
+  // By default, a read-only user may open no other section.
+  const initial = useCaller().canWriteData ? "slowlog" : "pubsub";
   return (
-    <Sections label="Diagnostics" base={base} sections={VIEWS}>
+    <Sections label="Diagnostics" base={base} initial={initial} sections={VIEWS}>
       {(tabs, content) => (
         <div className="stack diagnostics">
           {tabs}

@@ -30,7 +30,8 @@ function NothingSelected({ isMalformed }: { isMalformed: boolean }): ReactNode {
           </EmptyState>
         ) : (
           <EmptyState icon={KeyRound} title="No key selected">
-            Choose a key from the list to see its value. In the list, the arrow keys move and expand, and Enter opens.
+            Choose a key, or type its exact name into the filter. In the list, the arrow keys move and expand, and Enter
+            opens.
           </EmptyState>
         )}
       </div>

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
-import { MemoryStick, Timer } from "lucide-react";
+import { MemoryStick, Server, Timer } from "lucide-react";
 import { useRef, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useRedis } from "../api/redis";
 import type { Bytes } from "../lib/bytes";
-import { formatBytes } from "../lib/format";
+import { formatBytes, formatDuration } from "../lib/format";
 import { Button } from "../ui/Button";
-import { ChangeError } from "../ui/states";
+import { ChangeError, Notice } from "../ui/states";
 import { toast } from "../ui/toast";
 import { Countdown } from "../values/common/Countdown";
 import { setTtl, type KeyFacts } from "./keyCommands";
 import { TtlDialog } from "./keyDialogs";
+
+const FRESH_MILLIS_MAX = 5000;
 
 /** A key's memory and TTL, with the controls that change the TTL. */
 export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: () => void }): ReactNode {
@@ -20,6 +22,7 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
   const { canWriteData } = useCaller();
   const [isSettingTtl, setSettingTtl] = useState(false);
   const buttons = useRef<HTMLDivElement>(null);
+  const staleness = facts.stalenessMillis ?? 0;
   const persist = useMutation({
     mutationFn: () => setTtl(redis, name, undefined),
     onSuccess: () => {
@@ -51,6 +54,17 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
               {facts.expiresAt === undefined ? "None" : <Countdown key={facts.expiresAt} expiresAt={facts.expiresAt} />}
             </dd>
           </div>
+          {facts.servedBy !== undefined && (
+            <div className="wide-only">
+              <dt>
+                <Server aria-hidden /> Read from
+              </dt>
+              <dd>
+                {facts.servedBy}
+                {staleness > 0 && `, ≤ ${formatDuration(staleness)} stale`}
+              </dd>
+            </div>
+          )}
         </dl>
         {canWriteData && (
           <div className="row" ref={buttons}>
@@ -71,6 +85,12 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
           </div>
         )}
       </div>
+      {staleness > FRESH_MILLIS_MAX && (
+        <Notice tone="warning">
+          This may be out of date: {facts.servedBy} was up to {formatDuration(staleness)} behind. The database may have
+          no leader, or this node may be cut off from it.
+        </Notice>
+      )}
       <ChangeError error={persist.error} />
       {isSettingTtl && <TtlDialog name={name} onChanged={onChanged} onClose={() => setSettingTtl(false)} />}
     </>

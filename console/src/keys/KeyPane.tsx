@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useQueryClient } from "@tanstack/react-query";
-import { ArrowLeft, Ghost, Pencil, RefreshCw, TimerOff, Trash2 } from "lucide-react";
+import { ArrowLeft, Ghost, RefreshCw, TextCursorInput, TimerOff, Trash2 } from "lucide-react";
 import { useEffect, useEffectEvent, useMemo, useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
@@ -98,7 +98,7 @@ export function KeyPane({ name, onSeen, onRenamed, onDelete, onBack }: KeyPanePr
             />
             {canWriteData && query.data && (
               <>
-                <IconButton icon={Pencil} label="Rename the key" onPress={() => setRenaming(true)} />
+                <IconButton icon={TextCursorInput} label="Rename the key" onPress={() => setRenaming(true)} />
                 <IconButton icon={Trash2} label="Delete the key" onPress={onDelete} />
               </>
             )}

@@ -10,6 +10,9 @@ export interface KeyFacts {
   expiresAt?: number;
   /** Absent if the caller may not run MEMORY USAGE. */
   memoryBytes?: number;
+  servedBy?: string;
+  /** How far that node may have been behind. */
+  stalenessMillis?: number;
 }
 
 /** Null if the key does not exist. */
@@ -19,7 +22,12 @@ export async function readKey(redis: Redis, name: Bytes, signal: AbortSignal): P
     ["MEMORY", "USAGE", name],
     ["PTTL", name],
   ];
-  const [typeReply, memory, ttlReply] = await redis.readAll(commands, signal);
+  const { replies, servedBy, stalenessMillis } = await redis.send(commands, {
+    mode: "pipeline",
+    consistency: "session",
+    signal,
+  });
+  const [typeReply, memory, ttlReply] = replies;
   const type = typeOf(typeReply);
   const ttlMillis = asNumber(ttlReply);
   if (type === "none" || ttlMillis === -2) {
@@ -29,6 +37,8 @@ export async function readKey(redis: Redis, name: Bytes, signal: AbortSignal): P
     type,
     expiresAt: ttlMillis < 0 ? undefined : Date.now() + ttlMillis,
     memoryBytes: typeof memory === "bigint" ? Number(memory) : undefined,
+    servedBy,
+    stalenessMillis,
   };
 }
 

@@ -5,6 +5,7 @@ import { useRedis } from "../api/redis";
 import { asNumber } from "../api/resp";
 import { fromEscaped, type Bytes } from "../lib/bytes";
 import { filterGlob } from "../lib/glob";
+import { sessionValue } from "../lib/sessionValue";
 import { useDebounced } from "../lib/useDebounced";
 import { whenVisible } from "../lib/visibility";
 import { KeyScan, ONE_STEP } from "./KeyScan";
@@ -27,12 +28,17 @@ export interface KeyBrowser {
   rescan: () => void;
 }
 
+/** Lets the user come back from another tab to the same list. */
+const lastFilter = (databaseId: string) => sessionValue<Pick<KeyBrowser, "text" | "type">>(`key-filter.${databaseId}`);
+
 /** The filter of the key list, and what it has found. */
 export function useKeyBrowser(): KeyBrowser {
   const redis = useRedis();
   const client = useQueryClient();
-  const [text, setText] = useState("");
-  const [type, setType] = useState<KeyType | "all">("all");
+  const [initial] = useState(lastFilter(redis.databaseId).read);
+  const [text, setText] = useState(initial?.text ?? "");
+  const [type, setType] = useState(initial?.type ?? "all");
+  useEffect(() => lastFilter(redis.databaseId).writeIfRoom({ text, type }), [redis, text, type]);
   const [rescans, setRescans] = useState(0);
   const filter = useDebounced(text);
 

@@ -53,7 +53,7 @@ function limitError(limit: Limit, text: string, isSet: boolean): string | undefi
   if (text === "") {
     return isSet ? "Enter a number. To remove a limit, reset all to the plan." : undefined;
   }
-  const expected = `Enter a ${limit.unit ? "" : "whole "}number${limit.zero ? "" : " above 0"}.`;
+  const expected = `Enter a ${limit.unit ? "" : "whole "}number${limit.zero ? "" : " above 0"}.${limit.unit ? ` The unit is ${limit.unit.name}.` : ""}`;
   return parseLimit(limit, text) === undefined ? expected : undefined;
 }
 

@@ -28,7 +28,7 @@ export default function SettingsView(): ReactNode {
   const lockReason = useLockReason();
   const sections = SECTIONS.filter(({ name }) => name !== "delete" || lockReason === undefined);
   return (
-    <Sections label="Settings" base={base} sections={sections}>
+    <Sections label="Settings" base={base} initial="general" sections={sections}>
       {(tabs, content) => (
         <div className="settings-layout">
           {tabs}

@@ -4,7 +4,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { Dialog as AriaDialog, Form, Heading, Modal, ModalOverlay } from "react-aria-components";
 import { Button } from "./Button";
 import { TextField } from "./fields";
-import { ChangeError } from "./states";
+import { ChangeError, Notice } from "./states";
 
 interface DialogProps {
   title: string;
@@ -56,35 +56,44 @@ interface FormDialogProps extends DialogProps {
 export function FormDialog(props: FormDialogProps): ReactNode {
   const { submitLabel, onSubmit, isDestructive, isSubmitDisabled, children, ...dialog } = props;
   const submit = useMutation({ mutationFn: onSubmit });
+  const [draft, setDraft] = useState<"none" | "typed" | "warned">("none");
+  const onEscape = (): void => (draft === "typed" ? setDraft("warned") : dialog.onClose());
   return (
-    <Dialog {...dialog} onClose={() => submit.isPending || dialog.onClose()}>
-      <Form
-        className="stack"
-        onSubmit={(event) => {
-          event.preventDefault();
-          // React bubbles the event to a form that contains this dialog.
-          event.stopPropagation();
-          if (!submit.isPending && !isSubmitDisabled) {
-            submit.mutate(undefined, { onSuccess: dialog.onClose });
-          }
-        }}
-      >
-        {children}
-        <ChangeError error={submit.error} />
-        <div className="row dialog-actions">
-          <Button onPress={dialog.onClose} isDisabled={submit.isPending}>
-            Cancel
-          </Button>
-          <Button
-            type="submit"
-            variant={isDestructive ? "danger" : "primary"}
-            isPending={submit.isPending}
-            isDisabled={isSubmitDisabled}
-          >
-            {submitLabel}
-          </Button>
-        </div>
-      </Form>
+    <Dialog {...dialog} onClose={() => submit.isPending || onEscape()}>
+      <div onInput={() => setDraft("typed")}>
+        <Form
+          className="stack"
+          onSubmit={(event) => {
+            event.preventDefault();
+            // React bubbles the event to a form that contains this dialog.
+            event.stopPropagation();
+            if (!submit.isPending && !isSubmitDisabled) {
+              submit.mutate(undefined, { onSuccess: dialog.onClose });
+            }
+          }}
+        >
+          {children}
+          <ChangeError error={submit.error} />
+          {draft === "warned" && (
+            <div role="alert">
+              <Notice tone="warning">Press Esc again to discard your changes.</Notice>
+            </div>
+          )}
+          <div className="row dialog-actions">
+            <Button onPress={dialog.onClose} isDisabled={submit.isPending}>
+              Cancel
+            </Button>
+            <Button
+              type="submit"
+              variant={isDestructive ? "danger" : "primary"}
+              isPending={submit.isPending}
+              isDisabled={isSubmitDisabled}
+            >
+              {submitLabel}
+            </Button>
+          </div>
+        </Form>
+      </div>
     </Dialog>
   );
 }

@@ -29,13 +29,24 @@ interface TextFieldProps extends Labelled, Omit<AriaTextFieldProps, "className" 
   rows?: number;
 }
 
+/** A text area starts with the caret before its text, unlike an input. */
+function caretAfterLine(area: HTMLTextAreaElement | null): void {
+  if (area && !area.value.includes("\n")) {
+    area.setSelectionRange(area.value.length, area.value.length);
+  }
+}
+
 export function TextField(props: TextFieldProps): ReactNode {
   const { label, isLabelHidden, hint, className = "", placeholder, error, isMono, rows, ...rest } = props;
   const input = { className: isMono ? "input mono" : "input", placeholder, spellCheck: false, autoCapitalize: "off" };
   return (
     <AriaTextField autoComplete="off" isInvalid={error ? true : undefined} {...rest} className={`field ${className}`}>
       <Label className={isLabelHidden ? "visually-hidden" : ""}>{label}</Label>
-      {rows === undefined ? <Input {...input} /> : <TextArea {...input} rows={rows} />}
+      {rows === undefined ? (
+        <Input {...input} />
+      ) : (
+        <TextArea {...input} rows={rows} ref={rest.autoFocus ? caretAfterLine : undefined} />
+      )}
       {hint && (
         <Text slot="description" className="field-hint">
           {hint}

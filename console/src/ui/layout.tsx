@@ -84,6 +84,8 @@ export function Table({ label, children }: { label: string; children: ReactNode 
 
 export interface Tab {
   href: string;
+  /** Where the link leads from another tab, if not to `href`. */
+  resumeAt?: string;
   label: string;
   icon?: LucideIcon;
 }
@@ -107,7 +109,11 @@ export function NavTabs(props: { label: string; tabs: readonly Tab[]; variant?: 
   return (
     <nav ref={nav} className={`tabs ${variant}`} aria-label={label}>
       {tabs.map((tab) => (
-        <Link key={tab.href} href={tab.href} aria-current={tab === current ? "page" : undefined}>
+        <Link
+          key={tab.href}
+          href={tab === current ? tab.href : (tab.resumeAt ?? tab.href)}
+          aria-current={tab === current ? "page" : undefined}
+        >
           {tab.icon && <tab.icon aria-hidden className="wide-only" />}
           {tab.label}
         </Link>

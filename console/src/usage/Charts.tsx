@@ -7,7 +7,7 @@ import { epochMillisOf, hitRates, latenciesOf, valuesOf, type Statistics } from 
 
 const RATE: PlotStyle = { tones: ["accent", "success"], format: (value) => `${formatCompact(value)}/s`, ceiling: 1 };
 const LATENCY: PlotStyle = { tones: ["accent", "warning"], format: formatDuration, ceiling: 1 };
-const PERCENT: PlotStyle = { tones: ["success"], format: (value) => `${formatCompact(value)} %`, ceiling: 100 };
+const PERCENT: PlotStyle = { tones: ["success"], format: (value) => `${formatCompact(value)}%`, ceiling: 100 };
 const BYTES: PlotStyle = { tones: ["info"], format: formatBytes, ceiling: 1024, isBytes: true };
 const COUNT: PlotStyle = { tones: ["accent"], format: formatCompact, ceiling: 4 };
 

@@ -28,13 +28,14 @@ function Totals({ statistics }: { statistics: Statistics }): ReactNode {
   const { db_memory_threshold: limit, has_prices: hasPrices, budget } = useDatabase();
   const show = (value: number | undefined, format: (value: number) => string): string =>
     value === undefined ? "–" : format(value);
+  const today = statistics.daily_net_commands;
   const money = (amount: number): string => formatCents(amount, statistics.currency ?? "");
   return (
     <Stats>
       <Stat
         label="Requests"
         value={show(statistics.total_monthly_requests, formatCount)}
-        detail={`This month; ${show(statistics.daily_net_commands, formatCount)} today`}
+        detail={today === undefined ? "This month" : `This month; ${formatCount(today)} today`}
       />
       <Stat
         label="Memory"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ArrowLeft, Check, CheckCheck, Trash2, Users } from "lucide-react";
+import { ArrowLeft, CheckCheck, Trash2, Users } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { createPortal } from "react-dom";
 import { fromEscaped, toLatin1, type Bytes } from "../../lib/bytes";
 import { formatCount, formatDuration, plural } from "../../lib/format";
-import { IconButton } from "../../ui/Button";
+import { Button, IconButton } from "../../ui/Button";
 import { BytesText, ESCAPES_HINT } from "../../ui/BytesText";
 import { Segmented, Select, TextField, type Option } from "../../ui/fields";
 import { Badge } from "../../ui/layout";
@@ -141,11 +141,13 @@ function GroupDetails({ group, onBack }: { group: Bytes; onBack: () => void }): 
           load={(position, signal) => readPending(target, group, position, signal)}
           columns={PENDING_COLUMNS}
           actions={({ id }) => (
-            <IconButton
-              icon={Check}
-              label={`Acknowledge ${id}`}
+            <Button
+              size="sm"
+              aria-label={`Acknowledge ${id}`}
               onPress={() => openDialog(<AcknowledgeDialog group={group} id={id} />)}
-            />
+            >
+              Ack
+            </Button>
           )}
           empty={
             <EmptyState icon={CheckCheck} title="Nothing is pending">

@@ -10,6 +10,7 @@ import { messageOf, Notice, QueryView } from "../../ui/states";
 import { BytesViewer, type Format } from "../bytes/BytesViewer";
 import { bytesOf, draftOf, type Draft } from "../bytes/draft";
 import { DraftField, FileButton } from "../bytes/DraftField";
+import { labelOf } from "../bytes/ElementCell";
 import { fileNameOf } from "../bytes/files";
 import { useValue } from "../common/context";
 import { EditDialog } from "../common/dialogs";
@@ -59,7 +60,7 @@ function LoadedString({ page, onPage }: { page: StringPage; onPage: (index: numb
     const initial = draftOf(page.bytes, format === "hex" ? "hex" : "text");
     openDialog(
       isWhole ? (
-        <ReplaceDialog title="Edit the value" page={page} initial={initial} />
+        <ReplaceDialog title={`Edit the value of ${labelOf(target.key)}`} page={page} initial={initial} />
       ) : (
         <EditPageDialog page={page} initial={initial} />
       ),
@@ -71,7 +72,7 @@ function LoadedString({ page, onPage }: { page: StringPage; onPage: (index: numb
       {canWrite && (
         <>
           <FileButton
-            label="Replace"
+            label="Upload"
             onChange={(file) =>
               openDialog(<ReplaceDialog title="Replace the whole value" page={page} initial={file} />)
             }
