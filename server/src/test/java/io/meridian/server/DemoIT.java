@@ -199,6 +199,10 @@ final class DemoIT {
     private static void killAndStartTheFirstNode(ServerProcess demo, int resp) throws Exception {
         String other = demo.awaitLine(line -> line.startsWith("  eu-1 http://")).substring("  eu-1 ".length());
         String probe = "curl -s -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer demo-operator-token' ";
+        assertThat(demo.log()).contains("To try a failure, type 'kill eu-1'");
+        assertThat(paste("curl -s -H 'Authorization: Bearer demo-operator-token' " + other + "/v2/cluster/doctor"))
+                .contains("findings")
+                .doesNotContain("may-bootstrap");
         for (String line : List.of("stop", "kill mars-1", "start us-1", "kill us-1", "kill us-1")) {
             demo.type(line);
         }
