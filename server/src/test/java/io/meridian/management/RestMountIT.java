@@ -458,7 +458,7 @@ final class RestMountIT {
 
     @Test
     void aTokenSeesOnlyItsDatabaseAndNoOtherSecret() {
-        JsonNode database = alice.create("Own", ",'budget':7,'allowed_ips':['127.0.0.0/8']");
+        JsonNode database = alice.create("Own", ",'allowed_ips':['127.0.0.0/8']");
         JsonNode other = alice.create("Other");
         ManagementClient reader = bearer(database, "read_only_rest_token");
         ManagementClient writer = bearer(database, "rest_token");
@@ -475,15 +475,10 @@ final class RestMountIT {
             assertThat(writer.get(path).body()).contains(standard).doesNotContain(readOnly, "signing_key", "alice");
         }
         for (String path : List.of("/v2/redis/database/", "/v2/redis/stats/", "/v2/redis/usage/")) {
-            writer.get(path + idOf(database)).ok();
+            reader.get(path + idOf(database)).ok();
             reader.get(path + idOf(other)).fails(404, "no such database");
         }
-        for (String path : List.of("/v2/redis/stats/", "/v2/redis/usage/")) {
-            reader.get(path + idOf(database)).fails(403, "may run INFO");
-        }
-        JsonNode seen = reader.get(pathOf(database)).ok();
-        assertThat(seen.get("budget").asLong()).isZero();
-        assertThat(seen.get("allowed_ip_ranges")).isEmpty();
+        assertThat(reader.get(pathOf(database)).ok().get("allowed_ip_ranges")).isEmpty();
         for (String path : List.of(
                 "/v2/api-keys",
                 "/v2/teams",

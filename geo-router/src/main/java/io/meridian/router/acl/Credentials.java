@@ -364,11 +364,6 @@ public final class Credentials {
         return access.forReadOnlyKey(access.permissions().limitedTo(commands.permissionsOf(ceiling), scan));
     }
 
-    /** Whether an access allows a command, which must exist. */
-    public boolean mayRun(Access access, Args line) {
-        return access.permissions().denial(commands.require(line).spec(), line).isEmpty();
-    }
-
     private Access limitedLike(Access before, Access now) {
         return before.isReadOnlyKey() ? forReadOnlyKey(now) : now;
     }

@@ -28,9 +28,8 @@ public record Principal(
      * What a database's token opens.
      *
      * @param databaseId the database's UUID
-     * @param seesUsage whether its user may run INFO, which shows similar figures
      */
-    public record Token(String databaseId, Access access, boolean seesUsage) {}
+    public record Token(String databaseId, Access access) {}
 
     /** An account or an operator. */
     Principal(Kind kind, String name, String owner, TeamRole role, boolean isReadOnly, String source) {

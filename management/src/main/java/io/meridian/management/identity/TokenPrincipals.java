@@ -2,7 +2,6 @@
 package io.meridian.management.identity;
 
 import io.meridian.control.catalog.ManagedDatabases;
-import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
@@ -34,7 +33,6 @@ public final class TokenPrincipals {
                 TeamRole.DEV,
                 database.users().stream().anyMatch(user -> user.name().equals(access.user()) && user.isReadOnly()),
                 "DATABASE_TOKEN",
-                Optional.of(new Principal.Token(
-                        databases.uuidOf(database), access, credentials.mayRun(access, Args.of("INFO")))));
+                Optional.of(new Principal.Token(databases.uuidOf(database), access)));
     }
 }

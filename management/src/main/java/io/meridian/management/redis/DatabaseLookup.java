@@ -35,15 +35,6 @@ public final class DatabaseLookup {
                         : ApiErrors.notFound("there is no such database: use its 'database_id', not its name"));
     }
 
-    /** Like {@link #require}, for a database's statistics, usage and cost. A read-only token may be public. */
-    public DatabaseRecord requireForUsage(ApiCall call, String id) {
-        DatabaseRecord record = require(call, id);
-        if (call.principal().token().filter(token -> !token.seesUsage()).isPresent()) {
-            throw ApiErrors.forbidden("usage needs an API key, or the token of a user who may run INFO");
-        }
-        return record;
-    }
-
     /** Like {@link #require}; it works on any thread. */
     Optional<DatabaseRecord> find(Principal caller, String id) {
         return databases.find(id).filter(record -> isVisible(record, caller));

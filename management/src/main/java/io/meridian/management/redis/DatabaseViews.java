@@ -139,7 +139,7 @@ public final class DatabaseViews {
                 .mergeFrom(record.getLimits())
                 .build();
         String linearizable = Consistency.LINEARIZABLE.text();
-        // A read-only token may be public, and the owner, the budget and the allow-list are not.
+        // A read-only token may be public, and the owner and the allow-list are not.
         boolean isToken = caller.token().isPresent();
         String owner = isToken ? "" : record.getOwner();
         String policy = record.getEvictionPolicy();
@@ -163,7 +163,7 @@ public final class DatabaseViews {
                 standard.token(),
                 readOnly.token(),
                 TimeUnit.MILLISECONDS.toSeconds(record.getCreatedMillis()),
-                isToken ? 0 : record.getBudget(),
+                record.getBudget(),
                 states.replicas(record),
                 limits.getConnections(),
                 limits.getRequestBytes(),

@@ -42,8 +42,7 @@ public record RedisDatabase(
         @Nullable String readOnlyRestToken,
         @Doc("Unix time in seconds.") long creationTime,
 
-        @Doc("Per month; 0 for none, and for a database's token.")
-        long budget,
+        @Doc("Per month; 0 for none.") long budget,
 
         @Doc("How many nodes have a replica of its main group.")
         int replicas,

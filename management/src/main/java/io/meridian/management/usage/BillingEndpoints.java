@@ -200,7 +200,7 @@ public final class BillingEndpoints {
 
     private MonthUsage usage(ApiCall call) {
         YearMonth month = month(call);
-        DatabaseRecord record = lookup.requireForUsage(call, call.path("id"));
+        DatabaseRecord record = lookup.require(call, call.path("id"));
         DatabaseUsage usage = statistics.usageIn(Database.of(record), month);
         List<DayUsage> days = LongStream.rangeClosed(Months.firstDay(month), Months.lastDay(month))
                 .filter(day -> !usage.on(day).equals(UsageTotals.NOTHING))

@@ -87,7 +87,7 @@ public final class StatisticsEndpoints {
                 .filter(offered -> offered.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> ApiErrors.invalid("'period' must be one of " + periods()));
-        Database database = Database.of(lookup.requireForUsage(call, call.path("id")));
+        Database database = Database.of(lookup.require(call, call.path("id")));
         return new View(database, statistics.of(database, period), prices).build(period);
     }
 
