@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.resp;
 
-import io.meridian.engine.ByteBudget;
-import java.util.List;
-import java.util.Set;
+import io.meridian.router.budget.SharedBudget;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Bounds the input that a node buffers for clients that keep sending without reading their replies. Thread-safe. */
+/**
+ * Bounds the input that a node buffers for clients that keep sending without reading their replies. One created
+ * database cannot use it up, see {@link SharedBudget#hasRoom}. Thread-safe.
+ */
 public final class InputBudget {
     private final long clientBytesMax;
-    private final ByteBudget bytes;
-    private final Set<Runnable> waiters = ConcurrentHashMap.newKeySet();
+    private final SharedBudget bytes;
+    // Each with the database that it waits for.
+    private final Map<Runnable, Integer> waiters = new ConcurrentHashMap<>();
 
     /** Creates a budget with one limit per client and one for all clients together. */
     public InputBudget(long clientBytesMax, long bytesMax) {
         this.clientBytesMax = clientBytesMax;
-        this.bytes = new ByteBudget(bytesMax);
+        this.bytes = new SharedBudget(bytesMax);
     }
 
     long clientBytesMax() {
@@ -26,18 +29,17 @@ public final class InputBudget {
         return bytes.bytesMax();
     }
 
-    void acquire(long count) {
-        bytes.acquire(count);
+    void acquire(int database, long count) {
+        var _ = bytes.acquire(database, count);
     }
 
-    void release(long count) {
-        if (bytes.release(count) < bytes.bytesMax()) {
-            wake();
-        }
+    void release(int database, long count) {
+        bytes.release(database, count);
+        wake();
     }
 
     boolean isExhausted() {
-        return bytes.isExhausted();
+        return bytes.used() >= bytes.bytesMax();
     }
 
     long bytes() {
@@ -45,22 +47,22 @@ public final class InputBudget {
     }
 
     /** Whether a client that has this many bytes buffered may send more. */
-    boolean hasCapacity(long clientBytes) {
-        return clientBytes < clientBytesMax && !isExhausted();
+    boolean hasCapacity(int database, long clientBytes) {
+        return clientBytes < clientBytesMax && bytes.hasRoom(database);
     }
 
     /**
      * Like {@link #hasCapacity}. If only the node-wide budget is exhausted, also runs the action once, on any thread,
      * when budget becomes available. Passing the same action again in the meantime has no further effect.
      */
-    boolean hasCapacityOrWait(long clientBytes, Runnable action) {
-        if (hasCapacity(clientBytes)) {
+    boolean hasCapacityOrWait(int database, long clientBytes, Runnable action) {
+        if (hasCapacity(database, clientBytes)) {
             return true;
         }
         if (clientBytes < clientBytesMax) {
-            waiters.add(action);
+            waiters.put(action, database);
             // Another thread may have just released bytes and found no waiter.
-            if (!isExhausted()) {
+            if (bytes.hasRoom(database)) {
                 wake();
             }
         }
@@ -73,10 +75,13 @@ public final class InputBudget {
     }
 
     private void wake() {
-        for (Runnable action : List.copyOf(waiters)) {
-            if (waiters.remove(action)) {
+        if (isExhausted()) {
+            return;
+        }
+        waiters.forEach((action, database) -> {
+            if (bytes.hasRoom(database) && waiters.remove(action) != null) {
                 action.run();
             }
-        }
+        });
     }
 }

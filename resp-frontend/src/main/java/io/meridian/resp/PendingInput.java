@@ -3,6 +3,7 @@ package io.meridian.resp;
 
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingInput {
     private final InputBudget budget;
+    private final IntSupplier database;
     // Most connections never have pending input.
     private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(1);
     private long bytes;
+    // The database that the bytes are charged to. The client may log in to another before they are processed.
+    private int charged;
 
-    PendingInput(InputBudget budget) {
+    PendingInput(InputBudget budget, IntSupplier database) {
+        this.database = database;
         this.budget = budget;
     }
 
@@ -35,15 +40,33 @@ final class PendingInput {
             return;
         }
         buffers.add(buffer.retain());
-        bytes += buffer.capacity();
-        budget.acquire(buffer.capacity());
+        charge(buffer);
     }
 
     /** Adds a buffer at the front. */
     void addFirst(ByteBuf buffer) {
         buffers.addFirst(buffer.retain());
+        charge(buffer);
+    }
+
+    private void charge(ByteBuf buffer) {
+        charged = payer();
         bytes += buffer.capacity();
-        budget.acquire(buffer.capacity());
+        budget.acquire(charged, buffer.capacity());
+    }
+
+    private int payer() {
+        return bytes == 0 ? database.getAsInt() : charged;
+    }
+
+    /** Whether more input may be buffered. */
+    boolean hasCapacity() {
+        return budget.hasCapacity(payer(), bytes);
+    }
+
+    /** See {@link InputBudget#hasCapacityOrWait}. */
+    boolean hasCapacityOrWait(Runnable action) {
+        return budget.hasCapacityOrWait(payer(), bytes, action);
     }
 
     /** Removes the first buffer, which the caller must release. Returns null if there is none. */
@@ -52,7 +75,7 @@ final class PendingInput {
         ByteBuf first = buffers.poll();
         if (first != null) {
             bytes -= first.capacity();
-            budget.release(first.capacity());
+            budget.release(charged, first.capacity());
         }
         return first;
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.command.Session.ReplyMode;
 import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.router.LoopContext;
 import io.meridian.router.RouterSession;
+import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
@@ -72,8 +73,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         this.loop = loop;
         this.loopContext = loopContext;
         this.input = new RespInput(limits, loop);
-        this.pendingInput = new PendingInput(loop.inputBudget());
-        this.requestBudget = loop.requestBudget().share(this::onBudgetGranted);
+        this.pendingInput = new PendingInput(loop.inputBudget(), this::databaseId);
+        this.requestBudget = loop.requestBudget().share(this::databaseId, this::onBudgetGranted);
+    }
+
+    /** The database that buffered input is charged to. Unauthenticated clients count as a configured one. */
+    private int databaseId() {
+        return session == null ? 0 : session.access().map(Access::databaseId).orElse(0);
     }
 
     @Override
@@ -287,7 +293,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Whether more input may be buffered. If the node has no budget, checks again once it has. */
     private boolean mayBufferMore() {
-        return loop.inputBudget().hasCapacityOrWait(pendingInput.bytes(), onInputBudget);
+        return pendingInput.hasCapacityOrWait(onInputBudget);
     }
 
     private void onInputBudgetAvailable() {
@@ -299,9 +305,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Whether no more input is read until the client reads its replies. */
     boolean isInputSuspended() {
-        return state == InputState.PAUSED
-                && output().isBlocked()
-                && !loop.inputBudget().hasCapacity(pendingInput.bytes());
+        return state == InputState.PAUSED && output().isBlocked() && !pendingInput.hasCapacity();
     }
 
     /** Whether the client holds budget that others are waiting for, and only the client can release it. */

@@ -95,6 +95,59 @@ class LargeCommandsTest {
         }
     }
 
+    private SlowChannel login(String token, InputBudget input) {
+        SlowChannel client = new SlowChannel(time, LIMITS, resp.node().router(), input);
+        client.allowRead(1 << 20);
+        client.send("AUTH " + token + "\r\n");
+        isAnswered(client, "+OK\r\n");
+        return client;
+    }
+
+    @Test
+    void unfinishedCommandsOfACreatedDatabaseDoNotStallAnother() {
+        InputBudget input = new InputBudget(BUDGET, BUDGET);
+        String token = resp.node().addCreated(1);
+        SlowChannel first = login(token, input);
+        SlowChannel second = login(token, input);
+        SlowChannel other = login(resp.node().addCreated(2), input);
+        String echo = "*2\r\n$4\r\nECHO\r\n$" + LENGTH + "\r\n" + VALUE + "\r\n";
+        send(first, echo.substring(0, READ_BYTES));
+        send(second, echo.substring(0, READ_BYTES));
+
+        send(other, echo);
+
+        isAnswered(other, "vvv\r\n");
+        assertThat(second.config().isAutoRead()).isFalse();
+        send(first, echo.substring(READ_BYTES));
+        send(second, echo.substring(READ_BYTES));
+        isAnswered(second, "vvv\r\n");
+        end(first, second, other);
+    }
+
+    @Test
+    void bufferedInputOfACreatedDatabaseLeavesRoomForAnother() {
+        InputBudget input = new InputBudget(2 * BUDGET, BUDGET);
+        String token = resp.node().addCreated(1);
+        SlowChannel greedy = login(token, input);
+        SlowChannel sibling = login(token, input);
+        SlowChannel other = login(resp.node().addCreated(2), input);
+        greedy.send("BLPOP q 0\r\n");
+        while (greedy.config().isAutoRead()) {
+            greedy.send("PING\r\n".repeat(5_000));
+        }
+
+        sibling.send("BLPOP q 0\r\nPING\r\n");
+        other.send("BLPOP q 0\r\nPING\r\n");
+
+        assertThat(other.config().isAutoRead()).isTrue();
+        assertThat(sibling.config().isAutoRead()).isFalse();
+        end(greedy);
+        sibling.runPendingTasks();
+        assertThat(sibling.config().isAutoRead()).isTrue();
+        end(sibling, other);
+        assertThat(input.bytes()).isZero();
+    }
+
     @Test
     void largeCommandBehindABlockedOneHoldsNoBudget() {
         SlowChannel worker = connect();

@@ -205,9 +205,9 @@ class SlowReaderTest {
     void clientDeniedJustAsBudgetIsReleasedIsWoken() throws InterruptedException {
         AtomicInteger unwoken = new AtomicInteger();
         for (int round = 0; round < Suite.scaled(30, 300); round++) {
-            budget.acquire(INPUT_OF_ALL_MAX);
-            Thread other = Thread.ofPlatform().start(() -> budget.release(INPUT_OF_ALL_MAX));
-            while (!budget.hasCapacityOrWait(0, new FutureTask<>(unwoken::decrementAndGet))) {
+            budget.acquire(0, INPUT_OF_ALL_MAX);
+            Thread other = Thread.ofPlatform().start(() -> budget.release(0, INPUT_OF_ALL_MAX));
+            while (!budget.hasCapacityOrWait(0, 0, new FutureTask<>(unwoken::decrementAndGet))) {
                 unwoken.incrementAndGet();
             }
             other.join();
@@ -220,7 +220,7 @@ class SlowReaderTest {
     @Test
     void blockedClientIsReadAgainWhenBudgetIsReleased() {
         SlowChannel worker = connect();
-        budget.acquire(INPUT_OF_ALL_MAX);
+        budget.acquire(0, INPUT_OF_ALL_MAX);
         worker.send("BLPOP q 0\r\nPING\r\n");
         try (RawClient other = resp.connect()) {
             for (int i = 0; i < 20; i++) {
@@ -230,7 +230,7 @@ class SlowReaderTest {
         }
         assertThat(worker.config().isAutoRead()).isFalse();
 
-        budget.release(INPUT_OF_ALL_MAX);
+        budget.release(0, INPUT_OF_ALL_MAX);
         worker.runPendingTasks();
 
         assertThat(worker.config().isAutoRead()).isTrue();

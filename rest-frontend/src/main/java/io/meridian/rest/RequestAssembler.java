@@ -66,6 +66,8 @@ final class RequestAssembler {
     private byte[] body = EMPTY;
     private int bodyLength;
     private int bodyBytesMax;
+    // The database of the incoming body, if that is buffered.
+    private int database;
     // The declared size of the incoming body, or the size received so far if that is larger.
     private long announcedBytes;
     // The budget held for request bodies: the incoming one, the queued ones and the one being processed.
@@ -202,6 +204,10 @@ final class RequestAssembler {
         }
         held.headDecided();
         buffersBody = kept != null;
+        if (kept != null) {
+            Optional<Access> access = isCommand ? kept.access() : routeAccess;
+            database = access.isPresent() ? access.get().databaseId() : 0;
+        }
         bodyBytesMax = server.limits().bodyBytesMax();
         if (kept == null) {
             kept = RestRequest.ofUnauthenticated(request);
@@ -307,6 +313,7 @@ final class RequestAssembler {
 
     /** Reserves budget for the incoming body's size, as far as it is known. */
     private void announce(long length) {
+        budget.chargeTo(database);
         adjustBudget(length - announcedBytes);
         announcedBytes = length;
     }

@@ -72,6 +72,35 @@ class BodyBudgetTest {
     }
 
     @Test
+    void unfinishedBodiesOfACreatedDatabaseDoNotStallAnother() {
+        String stalled = HttpPeer.request(
+                "POST",
+                "/pipeline",
+                BODY,
+                "Authorization: Bearer " + rest.node().addCreated(1));
+        List<HttpPeer> uploads = new ArrayList<>();
+        try (HttpPeer other = rest.connect()) {
+            for (int i = 0; i < 12; i++) {
+                uploads.add(rest.connect().send(stalled.substring(0, PART)));
+            }
+            RestFixture.eventually("one is let in", () -> heldBytes() > 0);
+            pings(other);
+
+            String echo = HttpPeer.request(
+                    "POST",
+                    "/echo",
+                    "x".repeat(90_000),
+                    "Authorization: Bearer " + rest.node().addCreated(2));
+            CompletableFuture<Void> sender = RestFixture.inBackground(() -> other.send(echo));
+
+            assertThat(other.read().body()).isEqualTo("{\"result\":\"" + "x".repeat(90_000) + "\"}");
+            RestFixture.await(sender);
+        } finally {
+            uploads.forEach(HttpPeer::close);
+        }
+    }
+
+    @Test
     void budgetOfADisconnectedClientGoesToOthers() {
         try (HttpPeer next = rest.connect()) {
             HttpPeer first = rest.connect().send(REQUEST.substring(0, PART));

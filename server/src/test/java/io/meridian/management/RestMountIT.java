@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.metadata.AccessToken;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.server.node.StartException;
 import io.meridian.server.testing.Await;
@@ -172,9 +173,18 @@ final class RestMountIT {
     @Test
     @Tag("long")
     void aBodyWaitsForTheNodesRequestBudget() throws IOException {
-        String rest = restOf(alice.create("Waiting"));
+        JsonNode database = alice.create("Waiting");
+        String rest = restOf(database);
+        alice.get(rest + "/ping").ok();
+        int id = cluster.node("us-1")
+                .router()
+                .catalog()
+                .login(AccessToken.of(database.get("rest_token").asText()))
+                .orElseThrow()
+                .database()
+                .id();
         RequestBudget budget = cluster.node("us-1").router().requestBudget();
-        RequestBudget.Share everything = budget.share(() -> {});
+        RequestBudget.Share everything = budget.share(() -> id, () -> {});
         assertThat(everything.request(Long.MAX_VALUE / 2)).isTrue();
         try (RawConnection client = new RawConnection(alice)) {
             try {
@@ -187,6 +197,28 @@ final class RestMountIT {
             assertThat(client.read().body()).isEqualTo("{\"result\":40000}");
         }
         Await.until("the budget is released", () -> budget.heldBytes() == 0);
+    }
+
+    @Test
+    void unfinishedBodiesOfOneDatabaseDoNotStallAnother() throws IOException {
+        String stalled = restOf(alice.create("Unfinished"));
+        String rest = restOf(alice.create("Bystander"));
+        List<RawConnection> uploads = new ArrayList<>();
+        try (RawConnection client = new RawConnection(alice)) {
+            for (int i = 0; i < 40; i++) {
+                RawConnection upload = new RawConnection(alice);
+                uploads.add(upload);
+                upload.write(upload.head("POST", stalled, "Expect: 100-continue\r\nContent-Length: 9000000"));
+                assertThat(upload.read().status()).isEqualTo(100);
+            }
+            assertThat(client.send("POST", rest + "/append/k", "x".repeat(200_000))
+                            .body())
+                    .isEqualTo("{\"result\":200000}");
+        } finally {
+            for (RawConnection upload : uploads) {
+                upload.close();
+            }
+        }
     }
 
     @Test

@@ -57,6 +57,18 @@ public final class SharedBudget {
         return used <= bytesMax() || before == 0 || (before <= bytesMax() / SHARES && used <= 2 * bytesMax());
     }
 
+    /**
+     * Whether a database may {@link #acquire} more. A created one may exceed its share for as long as a quarter of the
+     * budget is free.
+     */
+    public boolean hasRoom(int database) {
+        long free = bytesMax() - used();
+        return free > 0
+                && (!DatabaseIds.isCreated(database)
+                        || free > bytesMax() / 4
+                        || held.getOrDefault(database, 0L) < bytesMax() / SHARES);
+    }
+
     public void release(int database, long bytes) {
         var _ = add(database, -bytes);
         var _ = total.release(bytes);

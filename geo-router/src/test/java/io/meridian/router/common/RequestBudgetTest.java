@@ -3,6 +3,7 @@ package io.meridian.router.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.DatabaseIds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,47 @@ class RequestBudgetTest {
     private final List<String> granted = new ArrayList<>();
 
     private RequestBudget.Share share(String name) {
-        return budget.share(() -> granted.add(name));
+        return budget.share(() -> 1, () -> granted.add(name));
+    }
+
+    private RequestBudget.Share created(int number, String name) {
+        return budget.share(() -> DatabaseIds.CONFIGURED_MAX + number, () -> granted.add(name));
+    }
+
+    @Test
+    void createdDatabaseHoldsOneRequestAndAnEighth() {
+        assertThat(created(1, "huge").request(100 * MIB)).isTrue();
+        assertThat(created(1, "behind").request(2 * MIB)).isFalse();
+
+        RequestBudget.Share neighbour = created(2, "neighbour");
+        assertThat(neighbour.request(5 * MIB)).isTrue();
+        assertThat(created(2, "within").request(MIB)).isTrue();
+        assertThat(created(2, "beyond").request(MIB)).isFalse();
+        RequestBudget.Share configured = share("configured");
+        assertThat(configured.request(4 * MIB)).isTrue();
+        assertThat(neighbour.blocksOthers()).isTrue();
+        assertThat(configured.blocksOthers()).isFalse();
+
+        assertThat(created(3, "no room").request(MIB)).isFalse();
+        assertThat(configured.blocksOthers()).isTrue();
+        assertThat(budget.heldBytes()).isEqualTo(110 * MIB);
+    }
+
+    @Test
+    void requestsBeyondAnEighthLeaveRoomAndTakeTurnsByDatabase() {
+        RequestBudget.Share first = created(1, "first");
+        RequestBudget.Share other = created(2, "other");
+        assertThat(first.request(9 * MIB)).isTrue();
+        assertThat(created(1, "second").request(9 * MIB)).isFalse();
+        assertThat(other.request(9 * MIB)).isFalse();
+        RequestBudget.Share small = created(3, "small");
+        assertThat(small.request(MIB)).isTrue();
+        small.release();
+
+        first.release();
+        assertThat(granted).containsExactly("other");
+        other.release();
+        assertThat(granted).containsExactly("other", "second");
     }
 
     @Test

@@ -173,6 +173,13 @@ public final class SingleNode implements AutoCloseable {
                         main.record()));
     }
 
+    /** Adds a database as if it had been created at run time, and returns its token. */
+    public String addCreated(int number) {
+        int id = CreatedDatabases.FIRST_ID + number;
+        router.catalog().put(CreatedDatabases.of(id));
+        return CreatedDatabases.token(id, 0);
+    }
+
     public EngineReplica replica() {
         return replica;
     }

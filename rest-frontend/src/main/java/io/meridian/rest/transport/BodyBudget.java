@@ -21,6 +21,7 @@ public final class BodyBudget extends ChannelOutboundHandlerAdapter {
     private final Channel channel;
     private final BooleanSupplier isStopped;
     private final RequestBudget.Share share;
+    private int database;
     private long bytes;
     private boolean wantsRead = true;
     private boolean isWaiting;
@@ -33,7 +34,7 @@ public final class BodyBudget extends ChannelOutboundHandlerAdapter {
     public BodyBudget(Channel channel, RequestBudget budget, BooleanSupplier isStopped) {
         this.channel = channel;
         this.isStopped = isStopped;
-        this.share = budget.share(() -> channel.eventLoop().execute(this::onGranted));
+        this.share = budget.share(() -> database, () -> channel.eventLoop().execute(this::onGranted));
     }
 
     @Override
@@ -41,6 +42,14 @@ public final class BodyBudget extends ChannelOutboundHandlerAdapter {
         if (!isWaiting) {
             var _ = ctx.read();
         }
+    }
+
+    /**
+     * Sets the database of the body that is announced next. While the bodies of one connection overlap, all count for
+     * the database that first needed budget.
+     */
+    public void chargeTo(int databaseId) {
+        database = databaseId;
     }
 
     /** Adds the size of an announced body. A negative count releases a body. */
