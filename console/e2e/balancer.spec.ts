@@ -82,6 +82,9 @@ test("a full database, which refuses idempotency keys, still lets a key be delet
   await expect.poll(() => database.run("SET", "small", "x").catch(() => "refused")).toBe("refused");
   const pane = valuePane(page, database.id);
   await pane.show("small");
+  await pane.press("Edit");
+  await pane.saveFails("The database is full");
+  await pane.cancel();
   await page.getByRole("button", { name: "Delete the key" }).click();
   await pane.save();
   expect(await database.run("EXISTS", "small")).toBe(0);

@@ -13,6 +13,10 @@ export class RedisError extends Error {
     return this.message.startsWith("ERR max request size exceeded");
   }
 
+  get isOutOfMemory(): boolean {
+    return /^(EXECABORT .*)?OOM /.test(this.message);
+  }
+
   /** Whether the user's ACL rules forbid the command or its key. */
   get isDenied(): boolean {
     return this.message.startsWith("NOPERM");

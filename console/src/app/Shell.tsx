@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Compass, Database, Globe, LogOut } from "lucide-react";
-import { lazy, useRef, type ReactNode } from "react";
-import { Link, Redirect, Route, Switch } from "wouter";
+import { lazy, useEffect, useRef, type ReactNode } from "react";
+import { Link, Redirect, Route, Switch, useRoute } from "wouter";
 import { useCaller, type Caller } from "../api/caller";
 import { signOut } from "../api/session";
 import { paths } from "../lib/paths";
@@ -30,6 +30,16 @@ function kindOf(caller: Caller): string {
 export function Shell(): ReactNode {
   const caller = useCaller();
   const main = useRef<HTMLElement>(null);
+  // The link that opened a database has left the page, and the focus with it.
+  const [, databaseRoute] = useRoute("/databases/:id/*?");
+  const openedId = databaseRoute?.id;
+  const focusedFor = useRef(openedId);
+  useEffect(() => {
+    if (focusedFor.current !== openedId && document.activeElement === document.body) {
+      main.current?.focus({ preventScroll: true });
+    }
+    focusedFor.current = openedId;
+  }, [openedId]);
   const home = caller.database_id === undefined ? paths.databases : paths.database(caller.database_id, "data");
   const tabs: Tab[] = [
     ...(caller.canSeeSettings ? [{ href: paths.databases, label: "Databases", icon: Database }] : []),

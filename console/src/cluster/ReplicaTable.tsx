@@ -63,7 +63,7 @@ function Row({ node, region, group, sighting }: RowProps): ReactNode {
       <Figure value={figures?.staleness_millis} format={formatStaleness} />
       <Figure value={figures?.lag_entries} />
       <Figure value={figures?.applied_index} />
-      <Figure value={figures?.term} />
+      <Figure value={figures?.term} format={String} />
       <Figure value={figures?.memory_bytes} format={formatBytes} className="wide-only" />
       <td className="wide-only">{sighting?.version ?? "–"}</td>
     </tr>

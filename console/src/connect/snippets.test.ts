@@ -47,6 +47,8 @@ test("curl gets the token as one header", () => {
     "https://db.example.com/get/meridian:hello",
     "-H",
     `Authorization: Bearer ${TOKEN}`,
+    "-w",
+    "\\n",
   ]);
 });
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 /** What a snippet connects to, and with what. */
 export interface Target {
   host: string;
@@ -58,7 +59,7 @@ function curl({ restUrl, token, isReadOnly, signing }: Target): string {
   const paths = [...(isReadOnly ? [] : [`/set/${KEY}/world`]), `/get/${KEY}`];
   if (signing === undefined) {
     const header = shellWord(`Authorization: Bearer ${token}`);
-    return paths.map((path) => `curl ${shellWord(restUrl + path)} \\\n  -H ${header}`).join("\n\n");
+    return paths.map((path) => `curl ${shellWord(restUrl + path)} \\\n  -H ${header} -w '\\n'`).join("\n\n");
   }
   return lines(
     `key_id=${shellWord(literal(signing.keyId))}`,
@@ -72,7 +73,7 @@ function curl({ restUrl, token, isReadOnly, signing }: Target): string {
     `      authority ${shellWord(new URL(restUrl).host)} path "$1" query '?')`,
     `  signature=$(printf '%s\\n"@signature-params": %s' "$signature" "$input" |`,
     `    openssl dgst -sha256 -hmac "$key" -binary | openssl base64)`,
-    `  curl ${shellWord(restUrl)}"$1" \\`,
+    `  curl ${shellWord(restUrl)}"$1" -w '\\n' \\`,
     `    -H "Signature-Input: sig=$input" -H "Signature: sig=:$signature:"`,
     "}",
     "",

@@ -165,6 +165,7 @@ export function KeyListPane({ browser, selected, onOpen, onCreate, onDelete }: K
       ) : (
         <KeyTree
           rows={rows}
+          isPartial={state.status !== "complete"}
           selected={selected}
           onActivate={activate}
           onFilter={({ name }) => {

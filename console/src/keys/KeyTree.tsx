@@ -9,6 +9,8 @@ const OVERSCAN_ROWS = 8;
 interface KeyTreeProps extends RowActions {
   rows: readonly Row[];
   selected?: Name;
+  /** Whether the scan is unfinished, so that a branch may have more keys. */
+  isPartial: boolean;
 }
 
 /** The row that the keyboard acts on. The index says where to stay if that row disappears. */
@@ -28,7 +30,7 @@ function indexOf(rows: readonly Row[], { kind, name, index }: Cursor): number {
  * An ARIA tree that renders only the rows in view. React Aria's builds a collection of all rows on each change, which
  * a scan would cause for each page. The focus stays on the container, so scrolling cannot lose it.
  */
-export function KeyTree({ rows, selected, ...actions }: KeyTreeProps): ReactNode {
+export function KeyTree({ rows, selected, isPartial, ...actions }: KeyTreeProps): ReactNode {
   const id = useId();
   const container = useRef<HTMLDivElement>(null);
   const [view, setView] = useState({ first: 0, count: 0 });
@@ -136,6 +138,7 @@ export function KeyTree({ rows, selected, ...actions }: KeyTreeProps): ReactNode
                 row={row}
                 index={index}
                 isActive={index === active}
+                isPartial={isPartial}
                 isSelected={row.name === selected}
                 {...actions}
                 onActivate={() => {

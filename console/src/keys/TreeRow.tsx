@@ -26,11 +26,12 @@ interface TreeRowProps extends RowActions {
   row: Row;
   index: number;
   isActive: boolean;
+  isPartial: boolean;
   isSelected: boolean;
 }
 
 export function TreeRow(props: TreeRowProps): ReactNode {
-  const { id, row, index, isActive, isSelected, onActivate, onFilter, onDelete } = props;
+  const { id, row, index, isActive, isPartial, isSelected, onActivate, onFilter, onDelete } = props;
   const name = toEscaped(fromLatin1(row.name.slice(0, SHOWN_BYTES))) + (row.name.length > SHOWN_BYTES ? "…" : "");
   const label = fromLatin1(row.name.slice(row.labelFrom, row.labelFrom + SHOWN_BYTES + 1));
   const isBranch = row.kind === "branch";
@@ -39,7 +40,7 @@ export function TreeRow(props: TreeRowProps): ReactNode {
       id={id}
       className="keys-row"
       role="treeitem"
-      aria-label={`${name}, ${isBranch ? plural(row.count, "key") : row.type}`}
+      aria-label={`${name}, ${isBranch ? (isPartial ? "at least " : "") + plural(row.count, "key") : row.type}`}
       aria-level={row.level}
       aria-posinset={row.position}
       aria-setsize={row.siblings}
@@ -81,7 +82,10 @@ export function TreeRow(props: TreeRowProps): ReactNode {
               />
             )}
           </span>
-          <span className="keys-count">{formatCount(row.count)}</span>
+          <span className="keys-count">
+            {formatCount(row.count)}
+            {isPartial && "+"}
+          </span>
         </>
       )}
     </div>

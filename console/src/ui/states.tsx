@@ -2,6 +2,7 @@
 import type { UseQueryResult } from "@tanstack/react-query";
 import { CircleAlert, CircleCheck, Info, RefreshCw, TriangleAlert, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
+import { RedisError } from "../api/resp";
 import { formatTime } from "../lib/format";
 import { Button } from "./Button";
 
@@ -23,12 +24,15 @@ export function Notice({ tone = "info", children }: { tone?: keyof typeof ICONS;
   );
 }
 
+export const DATABASE_IS_FULL =
+  "The database is full. Delete keys, or raise its limit or turn on eviction in Settings.";
+
 /** The error of a change, if any. It says so if the change may have been applied. */
 export function ChangeError({ error }: { error: Error | null | undefined }): ReactNode {
   return (
     error && (
       <Notice tone="danger">
-        {messageOf(error)}
+        {error instanceof RedisError && error.isOutOfMemory ? DATABASE_IS_FULL : messageOf(error)}
         {"isOutcomeUnknown" in error &&
           error.isOutcomeUnknown === true &&
           " The change may have been applied: check before you repeat it."}

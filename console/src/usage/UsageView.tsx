@@ -7,7 +7,7 @@ import { formatBytes, formatCount, formatDateTime } from "../lib/format";
 import { Segmented } from "../ui/fields";
 import { Stat, Stats } from "../ui/layout";
 import { MissingNodes } from "../ui/MissingNodes";
-import { messageOf, Notice, QueryView } from "../ui/states";
+import { DATABASE_IS_FULL, messageOf, Notice, QueryView } from "../ui/states";
 import { Charts } from "./Charts";
 import { DailyUsage } from "./DailyUsage";
 import { epochMillisOf, formatCents, lastTenMinutes, type Statistics } from "./statistics";
@@ -55,8 +55,11 @@ function Totals({ statistics }: { statistics: Statistics }): ReactNode {
 }
 
 function Warnings({ statistics }: { statistics: Statistics }): ReactNode {
+  const { db_memory_threshold: limit, eviction_policy: policy } = useDatabase();
+  const isFull = limit > 0 && (statistics.current_storage ?? 0) >= limit && policy === "noeviction";
   return (
     <>
+      {isFull && <Notice tone="danger">{DATABASE_IS_FULL}</Notice>}
       {statistics.budget_exhausted && (
         <Notice tone="warning">
           The monthly budget is used up, so requests are throttled. Raise it under Settings.
