@@ -37,7 +37,8 @@ export async function readKey(redis: Redis, name: Bytes, signal: AbortSignal): P
     type,
     expiresAt: ttlMillis < 0 ? undefined : Date.now() + ttlMillis,
     memoryBytes: typeof memory === "bigint" ? Number(memory) : undefined,
-    servedBy,
+    // The header is "region/node".
+    servedBy: servedBy?.split("/").at(-1),
     stalenessMillis,
   };
 }
