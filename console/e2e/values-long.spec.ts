@@ -247,6 +247,6 @@ test("@long a read-only caller sees every type, and no control that writes", asy
   for (const key of ["string", "hash", "list", "set", "zset", "stream", "json"]) {
     await show(key);
     await expect(value).toContainText(key === "string" ? "about 3 distinct elements" : "shown");
-    await expect(value.getByRole("button", { name: /^(Add|Append|Push|Edit|Remove|Replace)/ })).toHaveCount(0);
+    await expect(value.getByRole("button", { name: /^(Add|Append|Push|Edit|Remove|Upload)/ })).toHaveCount(0);
   }
 });

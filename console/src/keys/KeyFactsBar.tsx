@@ -38,6 +38,17 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
     <>
       <div className="keys-facts">
         <dl>
+          {facts.servedBy !== undefined && (
+            <div className="wide-only">
+              <dt>
+                <Server aria-hidden /> Read from
+              </dt>
+              <dd>
+                {facts.servedBy}
+                {staleness > 0 && `, ≤ ${formatDuration(staleness)} stale`}
+              </dd>
+            </div>
+          )}
           {facts.memoryBytes !== undefined && (
             <div>
               <dt>
@@ -54,17 +65,6 @@ export function KeyFactsBar(props: { name: Bytes; facts: KeyFacts; onChanged: ()
               {facts.expiresAt === undefined ? "None" : <Countdown key={facts.expiresAt} expiresAt={facts.expiresAt} />}
             </dd>
           </div>
-          {facts.servedBy !== undefined && (
-            <div className="wide-only">
-              <dt>
-                <Server aria-hidden /> Read from
-              </dt>
-              <dd>
-                {facts.servedBy}
-                {staleness > 0 && `, ≤ ${formatDuration(staleness)} stale`}
-              </dd>
-            </div>
-          )}
         </dl>
         {canWriteData && (
           <div className="row" ref={buttons}>
