@@ -75,7 +75,10 @@ test("an edit of what a lagging node served does not overwrite a newer value", a
   await api("DELETE", `/redis/database/${behind.id}`);
 });
 
-test("a full database, which refuses idempotency keys, still lets a key be deleted", async ({ database, page }) => {
+test("a full database, which refuses idempotency keys, still lets a key be deleted @long", async ({
+  database,
+  page,
+}) => {
   await database.run("SET", "small", "x");
   await database.run("SETRANGE", "large", 2 << 20, "x");
   await api("PATCH", `/redis/database/${database.id}`, { limits: { memory_bytes: 1 << 20 } });

@@ -62,7 +62,7 @@ test("runs commands with exact bytes, at the chosen level, and completes them", 
   await expect(page.getByText("Run a command")).toBeVisible();
 });
 
-test("collects transactions, stops at errors, confirms flushes and cancels", async ({ page, database }) => {
+test("collects transactions, stops at errors, confirms flushes and cancels @long", async ({ page, database }) => {
   await open(page, `/databases/${database.id}/cli`);
   await expectReply(page, "MULTI\nSET n 1\nINCR n", "QUEUED");
   await expect(page.getByText("MULTI · 2")).toBeVisible();
@@ -104,7 +104,7 @@ test("collects transactions, stops at errors, confirms flushes and cancels", asy
   await expect(input(page)).toHaveValue("GET draft");
 });
 
-test("shortens a large reply, and says when an outcome is unknown", async ({ page, database }) => {
+test("shortens a large reply, and says when an outcome is unknown @long", async ({ page, database }) => {
   await database.run("RPUSH", "list", ...Array.from({ length: 1000 }, (_, i) => i));
   await open(page, `/databases/${database.id}/cli`);
   await run(page, "LRANGE list 0 -1");

@@ -15,7 +15,7 @@ async function groupStatus() {
   return groups.find(({ id }: { id: string }) => id === GROUP);
 }
 
-test("the overview shows a group's replicas, and keeps them while the node is out of reach", async ({ page }) => {
+test("the overview shows a group's replicas, and keeps them while the node is out of reach @long", async ({ page }) => {
   await open(page, "/cluster", OPERATOR_TOKEN);
   await page.getByRole("navigation", { name: "Groups" }).getByRole("link", { name: GROUP }).press("Enter");
   await expect(page).toHaveURL(/#\/cluster\/groups\/eu-west\/0$/);
@@ -30,7 +30,7 @@ test("the overview shows a group's replicas, and keeps them while the node is ou
   await expect(picture(page)).toHaveAccessibleName(/Its leader is eu-west-\d/);
 });
 
-test("the audit logs show an account's change as text", async ({ page, database }) => {
+test("the audit logs show an account's change as text @long", async ({ page, database }) => {
   await api("POST", `/redis/rename/${database.id}`, { name: `${database.name}${HTML}` });
   await open(page, "/cluster/audit", OPERATOR_TOKEN);
   await page.getByRole("searchbox").fill(`${database.name} bold`);

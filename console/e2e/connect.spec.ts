@@ -76,7 +76,10 @@ test("the REST snippets sign their requests if the database requires it @long", 
   }
 });
 
-test("a rotation replaces the tokens, which are shown even if it is not confirmed", async ({ page, database }) => {
+test("a rotation replaces the tokens, which are shown even if it is not confirmed @long", async ({
+  page,
+  database,
+}) => {
   const { rest_url: url, rest_token: first } = database.record;
   await open(page, `/databases/${database.id}/connect`);
   await rotate(page);

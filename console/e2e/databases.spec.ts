@@ -74,7 +74,7 @@ test("the server searches and pages the list, which wakes no database @long", as
   expect((await api("GET", path)).asleep).toBe(true);
 });
 
-test("an owner without databases is invited, and a retry after a lost answer creates no second one", async ({
+test("an owner without databases is invited, and a retry after a lost answer creates no second one @long", async ({
   page,
 }) => {
   const { team_id } = await api("POST", "/team", { team_name: prefix });

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from "node:events";
 import { connect } from "node:net";
-import { api, createDatabase, expect, HTML, open, screenshots, setVisibility, test as base } from "./fixtures";
+import { demoNodes } from "./demo";
+import { api, API_KEY, createDatabase, expect, HTML, open, screenshots, setVisibility, test as base } from "./fixtures";
 
 type Database = Awaited<ReturnType<typeof createDatabase>>;
 
@@ -10,6 +11,14 @@ const test = base.extend({
   // eslint-disable-next-line no-empty-pattern -- Playwright requires the pattern.
   database: async ({}, use) => {
     const database = await createDatabase({ primary_region: "eu-west" });
+    // With free ports, each node of the demo advertises its own address.
+    const remote = process.env.DEMO_OUTPUT && demoNodes().find(({ name }) => name === "eu-west-1");
+    if (remote) {
+      const response = await fetch(`${remote.consoleUrl}/v2/redis/database/${database.id}`, {
+        headers: { Authorization: `Bearer ${API_KEY}` },
+      });
+      Object.assign(database.record, await response.json());
+    }
     await use(database);
     await api("DELETE", `/redis/database/${database.id}`);
   },
@@ -78,7 +87,7 @@ test("monitors another node's commands as text", async ({ page, database }) => {
   await expect(rows).toHaveCount(0);
 });
 
-test("sorts, filters and disconnects clients, and finds their hot key", async ({ page, database }) => {
+test("sorts, filters and disconnects clients, and finds their hot key @long", async ({ page, database }) => {
   const worker = await connectAs(database, "worker");
   const web = await connectAs(database, "<b>web</b>");
   const load = setInterval(() => web.write("GET <b>hot</b>\r\nMGET <b>hot</b> warm\r\n"), 20);

@@ -86,7 +86,7 @@ test("binary and HTML names stay exact, and a rename replaces a key only with co
   expect(await database.run("GET", HTML)).toBe("binary");
 });
 
-test("a TTL is set and removed, and a key that has expired or vanished says so", async ({ page, database }) => {
+test("a TTL is set and removed, and a key that has expired or vanished says so @long", async ({ page, database }) => {
   await setAll(database, "session", "other");
   await open(page, addressOf(database, "session"));
   const setTtl = async (amount: string, unit: string) => {
@@ -115,7 +115,7 @@ test("a TTL is set and removed, and a key that has expired or vanished says so",
   await expect(list(page)).toContainText("No keys yet");
 });
 
-test("keys of all types are created, never over an existing one", async ({ page, database }) => {
+test("keys of all types are created, never over an existing one @long", async ({ page, database }) => {
   await open(page, dataOf(database));
   const create = async (name: string, type: string, fields: Record<string, string>) => {
     await button(page, "New key").press("Enter");
@@ -179,7 +179,7 @@ test("deleting a branch takes the keys that are not loaded, and no others", asyn
   await expect(page.getByRole("treeitem", { name: "a*:" })).toHaveCount(0);
 });
 
-test("a read-only token opens a key by its name, and gets no control that writes", async ({ page, database }) => {
+test("a read-only token opens a key by its name, and gets no control that writes @long", async ({ page, database }) => {
   await database.run("SET", "user:1", "Ada", "EX", 900);
   await open(page, dataOf(database), database.record.read_only_rest_token);
   await expect(list(page)).toContainText("You may not list keys");

@@ -69,7 +69,10 @@ test("a change of regions is shown until it is complete @long", async ({ page, d
   expect(await database.run("GET", "a")).toBe("1");
 });
 
-test("an allow-list is validated, applies to the console, and can be lifted there", async ({ page, database }) => {
+test("an allow-list is validated, applies to the console, and can be lifted there @long", async ({
+  page,
+  database,
+}) => {
   await open(page, `/databases/${database.id}/settings/access`);
   const list = page.getByLabel("Allowed addresses");
   await list.fill("192.0.2.7\nexample.com");
@@ -136,7 +139,7 @@ test("a user gets a working token, and is edited and deleted", async ({ page, da
   expect(await run(replaced, "PING")).toContain("WRONGPASS");
 });
 
-test("a backup is created, restored and deleted", async ({ page, database }) => {
+test("a backup is created, restored and deleted @long", async ({ page, database }) => {
   await database.run("SET", "a", "before");
   await open(page, `/databases/${database.id}/settings/backups`);
   await button(page, "Create backup").click();
