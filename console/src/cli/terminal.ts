@@ -240,7 +240,8 @@ export class Terminal {
       if (signal.aborted) {
         return { kind: "notice", tone: "warning", text: `Cancelled. ${MAY_HAVE_RUN}` };
       }
-      const wasRefused = error instanceof ApiError && !error.isOutcomeUnknown;
+      // A transient error may answer the browser's own repetition of a request that has run.
+      const wasRefused = error instanceof ApiError && !error.isTransient;
       const text = `${messageOf(error)} ${wasRefused ? "The command has not run." : MAY_HAVE_RUN}`;
       return { kind: "notice", tone: "danger", text };
     }
