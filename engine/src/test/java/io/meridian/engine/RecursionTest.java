@@ -42,6 +42,7 @@ class RecursionTest {
     private static final String PATTERN = "PatternParser.DEPTH_MAX";
     private static final String REPLY = "ReplyCodec.DEPTH_MAX";
     private static final String TRANSACTION = "transactions do not nest";
+    private static final String SYNTAX = "the only input is the resource command-syntax.txt";
     private static final String ONCE = "delegates once, to an instance that does not delegate";
 
     /** By class. If this test fails for new code, give it a depth limit and then add a line here. */
@@ -71,7 +72,10 @@ class RecursionTest {
             entry("DueHeap", "a binary heap of an int-sized list is at most 31 levels deep"),
             entry("CommandReplies", ONCE),
             entry("JsonBuilder", ONCE),
-            entry("RdbReader", ONCE));
+            entry("RdbReader", ONCE),
+            entry("TokenCheck", ONCE),
+            entry("Argument", SYNTAX),
+            entry("SyntaxParser", SYNTAX));
 
     private record Method(String owner, String name, String type) {}
 
