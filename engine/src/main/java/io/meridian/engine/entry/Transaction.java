@@ -45,13 +45,7 @@ public record Transaction(
      */
     static final long WORK_UNITS_MAX = 1 << 26;
 
-    /**
-     * A created database's transaction ends at this multiple of the work that it was admitted for. The margin covers
-     * its reads, and results that are charged once to compute and once to store.
-     */
-    private static final int OVERRUN_FACTOR = 4;
-
-    /** The error for a command that was skipped for either reason. */
+    /** The error for a command that was skipped for that reason. */
     static final Reply.Failure TOO_LONG = new Reply.Failure(
             "ERR the commands before this one took too long: it was not run, send fewer in a transaction");
 
@@ -71,21 +65,16 @@ public record Transaction(
 
     private Reply run(Execution execution) {
         long before = execution.workUnits();
-        long admitted = execution.keys().scriptWork().transactionUnitsMax();
-        long used = 0;
-        // The most expensive command would take as long outside a transaction.
-        long largest = 0;
         List<Reply> replies = new ArrayList<>(commands.size());
         for (Step step : commands) {
-            boolean isTooLong = used > WORK_UNITS_MAX || (used - largest) / OVERRUN_FACTOR > admitted;
             replies.add(
                     switch (step) {
-                        case Queued queued -> isTooLong ? TOO_LONG : execution.run(queued.number(), queued.args());
+                        case Queued queued ->
+                            execution.workUnits() - before > WORK_UNITS_MAX
+                                    ? TOO_LONG
+                                    : execution.run(queued.number(), queued.args());
                         case Refused refused -> refused.error();
                     });
-            long units = execution.workUnits() - before - used;
-            used += units;
-            largest = Math.max(largest, units);
         }
         return new Reply.Array(replies);
     }

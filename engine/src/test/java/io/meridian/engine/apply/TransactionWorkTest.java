@@ -88,10 +88,6 @@ final class TransactionWorkTest {
         return ((Reply.Array) reply).items();
     }
 
-    private static boolean isError(Reply reply) {
-        return reply instanceof Reply.Failure;
-    }
-
     private void fillSets() {
         String fill = "for i = 1, 10000 do redis.call('sadd', 's', i) redis.call('zadd', 'z', i, i) end";
         assertThat(run(CREATED, Args.of("EVAL", fill, "0"))).isEqualTo(Reply.NIL);
@@ -152,11 +148,10 @@ final class TransactionWorkTest {
     }
 
     @Test
-    void workThatCannotBeEstimatedEndsTheTransactionAtFourTimesTheLimit() {
+    void anAdmittedTransactionRunsAllItsWritesEvenIfTheEstimateWasTooLow() {
         List<Reply> replies = itemsOf(exec(CREATED, repeated(RPUSH, 2_000, LREM)));
 
-        assertThat(replies.subList(1, 1_000)).containsOnly(Reply.ONE);
-        assertThat(replies.subList(1_100, 2_001)).allMatch(TransactionWorkTest::isError);
+        assertThat(replies.subList(1, 2_001)).containsOnly(Reply.ONE);
     }
 
     @Test
