@@ -2,7 +2,8 @@
 import http from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { api, test as base, createDatabase, expect, origin } from "./fixtures";
+import type { Page } from "@playwright/test";
+import { api, test as base, createDatabase, expect, open, origin } from "./fixtures";
 import { valuePane } from "./values";
 
 interface Balancer {
@@ -26,7 +27,7 @@ const test = base.extend<{ balancer: Balancer }>({
       const { lags } = balancer;
       const path = lags?.commands.test(commands) ? url.replace(/(?<=database\/)[^/]+/, lags.databaseId) : url;
       const forwarded = http.request(target + path, { method, headers, agent: false }, (answer) => {
-        if (balancer.loses?.test(commands)) {
+        if (balancer.loses?.test(commands) && answer.statusCode === 200) {
           balancer.loses = undefined;
           answer.resume();
           request.socket.destroy();
@@ -91,4 +92,43 @@ test("a full database, which refuses idempotency keys, still lets a key be delet
   await page.getByRole("button", { name: "Delete the key" }).click();
   await pane.save();
   expect(await database.run("EXISTS", "small")).toBe(0);
+});
+
+async function runInCli(page: Page, databaseId: string, line: string) {
+  await open(page, `/databases/${databaseId}/cli`);
+  await page.getByRole("textbox", { name: "Command" }).fill(line);
+  await page.keyboard.press("Enter");
+  const result = page.locator(".cli-entry").last();
+  await expect(result).toContainText(/UNKNOWN|may have run|\(error\)|"[ab]"/);
+  return result;
+}
+
+test("a blocking pop whose response is lost takes one element", async ({ database, balancer, page }) => {
+  await database.run("RPUSH", "jobs", "a", "b");
+  balancer.loses = /^BLPOP /;
+  const result = await runInCli(page, database.id, "BLPOP jobs 0");
+  expect(await database.run("LRANGE", "jobs", 0, -1)).toEqual(["b"]);
+  await expect(result).toContainText(/UNKNOWN|may have run/);
+});
+
+test("a pop in a full database whose response is lost takes one element @long", async ({
+  database,
+  balancer,
+  page,
+}) => {
+  await database.run("RPUSH", "jobs", "a", "b");
+  await database.run("SETRANGE", "large", 2 << 20, "x");
+  await api("PATCH", `/redis/database/${database.id}`, { limits: { memory_bytes: 1 << 20 } });
+  await expect.poll(() => database.run("SET", "small", "x").catch(() => "refused")).toBe("refused");
+  balancer.loses = /^LPOP /;
+  await runInCli(page, database.id, "LPOP jobs");
+  expect(await database.run("LRANGE", "jobs", 0, -1)).toEqual(["b"]);
+});
+
+test("a script that imitates the refusal of its idempotency key runs once @long", async ({ database, page }) => {
+  const refusal = String.raw`OOM command not allowed when used memory > \39maxmemory\39.`;
+  const script = `redis.call([[INCR]], KEYS[1]) return {err="${refusal}"}`;
+  await runInCli(page, database.id, `EVAL '${script}' 1 n`);
+  await expect(page.locator(".cli-reply").last()).toContainText("> 'maxmemory'");
+  expect(await database.run("GET", "n")).toBe("1");
 });

@@ -33,7 +33,7 @@ export interface SendOptions {
 
 const sessionTokens = new Map<string, SessionToken>();
 
-/** The refusals that an `Idempotency-Key` alone can cause. Nothing was applied. */
+/** The refusals that an `Idempotency-Key` alone can cause. They come with a nonce to send in its place. */
 const KEY_REFUSALS = [
   // Storing the key takes memory, even if the command frees some.
   /^(EXECABORT .*)?OOM command not allowed when used memory > 'maxmemory'\.?$/,
@@ -91,23 +91,16 @@ export class Redis {
 
   /** Throws if a pipeline or transaction is refused as a whole. */
   async send(commands: readonly Command[], options: SendOptions = {}): Promise<Answer> {
-    if (options.mayWrite) {
-      // A browser silently repeats a request whose reused connection closes before the response.
-      try {
-        const answer = await this.post(commands, options, randomHex());
-        if (options.mode || !isKeyRefusal(answer.replies[0])) {
-          return answer;
-        }
-      } catch (error) {
-        if (!isKeyRefusal(error)) {
-          throw error;
-        }
-      }
-    }
-    return this.post(commands, options);
+    // A browser silently repeats a request whose reused connection closes before the response.
+    return this.post(commands, options, options.mayWrite ? { "Idempotency-Key": randomHex() } : {});
   }
 
-  private async post(commands: readonly Command[], options: SendOptions, idempotencyKey?: string): Promise<Answer> {
+  /** @param once the header that keeps a repetition from running */
+  private async post(
+    commands: readonly Command[],
+    options: SendOptions,
+    once: Record<string, string>,
+  ): Promise<Answer> {
     const session = sessionTokens.get(this.databaseId) ?? new SessionToken();
     sessionTokens.set(this.databaseId, session);
     const sent = session.known;
@@ -120,7 +113,7 @@ export class Redis {
         "Meridian-Request-Encoding": "base64",
         "Upstash-Response-Format": "resp2",
         ...(sent.token && { "Upstash-Sync-Token": sent.token }),
-        ...(idempotencyKey && { "Idempotency-Key": idempotencyKey }),
+        ...once,
         ...(consistency && { "Meridian-Consistency": consistency }),
       },
       signal: options.signal,
@@ -134,6 +127,10 @@ export class Redis {
       throw noResponse();
     });
     const replies = parseReplies(new Uint8Array(body));
+    const nonce = header("Meridian-Nonce");
+    if (nonce && isKeyRefusal(replies[0])) {
+      return this.post(commands, options, { "Meridian-Nonce": nonce });
+    }
     const newToken = header("Upstash-Sync-Token");
     if (newToken && options.mayWrite) {
       session.wrote(sent, newToken);

@@ -7,12 +7,14 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.rest.ParsedCommands.Form;
 import io.meridian.rest.events.EventStream;
+import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestRequest;
 import io.meridian.rest.message.RestResponse;
+import io.meridian.rest.signature.RequestNonce;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Access;
 import io.meridian.router.consistency.ReadConsistency;
@@ -31,9 +33,9 @@ import org.slf4j.LoggerFactory;
 final class CommandExchange {
     /** The state of an exchange. */
     private enum State {
-        /** Waiting for the session to accept the claim of the request's signature. */
+        /** Waiting for the session to accept the claim of the request's signature or nonce. */
         UNCLAIMED,
-        /** Waiting for the database's group to confirm that the signature has not been used before. */
+        /** Waiting for the database's group to confirm that it has not been used before. */
         CLAIMING,
         /** Waiting for replies, or for the session to accept more commands. */
         WAITING,
@@ -61,6 +63,7 @@ final class CommandExchange {
     private State state = State.WAITING;
     // The access that the request's token grants; null until it is revalidated.
     private @Nullable Access access;
+    private @Nullable RequestNonce nonce;
 
     CommandExchange(RestConnection connection, RestRequest request, RouterSession session) {
         this.connection = connection;
@@ -70,7 +73,6 @@ final class CommandExchange {
     }
 
     void start() {
-
         try {
             parsed = ParsedCommands.none(RestFormat.of(request.path(), request.headers()));
             Access opened = RequestSettings.access(request, connection);
@@ -85,7 +87,8 @@ final class CommandExchange {
             parsed = parsed.withIdempotencyKey(request.headers(), connection.server());
             commands = parsed.commands();
             replies = new @Nullable Reply[commands.size()];
-            if (request.signature() == null) {
+            nonce = RequestNonce.in(request).orElse(null);
+            if (request.signature() == null && nonce == null) {
                 begin();
             } else {
                 state = State.UNCLAIMED;
@@ -105,37 +108,61 @@ final class CommandExchange {
     }
 
     private void refuse(RestException refused) {
-        finish(connection.server().refusal(parsed.format(), refused.status(), refused.line()));
+        RestResponse response = connection.server().refusal(parsed.format(), refused.status(), refused.line());
+        finish(
+                offersNonce(refused)
+                        ? response.withHeaders(Map.of(
+                                RequestNonce.HEADER,
+                                RequestNonce.issue(connection.server().router()).text()))
+                        : response);
     }
 
-    /** Has the database's group record the signature. Even a read waits for that, because its replay reveals data. */
+    /** Whether the request was refused as a whole, perhaps for its idempotency key, and can be sent without it. */
+    private boolean offersNonce(RestException refused) {
+        return access != null
+                && request.signature() == null
+                && nonce == null
+                && request.headers().contains(IdempotencyKey.NAME)
+                && refused.status().code() < HttpResponseStatus.INTERNAL_SERVER_ERROR.code();
+    }
+
+    /** Has the group record the signature or nonce. Even a read waits for that, because its replay reveals data. */
     private void claim() {
-        RestRequest.Signature signature = Objects.requireNonNull(request.signature());
         Args line;
         try {
-            line = connection.server().signatures().claimLine(signature);
+            line = nonce != null
+                    ? nonce.claimLine(connection.server().router())
+                    : connection.server().signatures().claimLine(Objects.requireNonNull(request.signature()));
         } catch (RestException expired) {
             refuse(expired);
             return;
         }
         state = State.CLAIMING;
-        boolean isAccepted = session.executeInternal(line, reply -> connection.run(() -> onClaimed(signature, reply)));
+        boolean isAccepted = session.executeInternal(line, reply -> connection.run(() -> onClaimed(reply)));
         if (!isAccepted) {
             state = State.UNCLAIMED;
         }
         connection.wire().setBlocked(session.isDelayed());
     }
 
-    private void onClaimed(RestRequest.Signature signature, Reply reply) {
+    private void onClaimed(Reply reply) {
         try {
-            connection
-                    .server()
-                    .signatures()
-                    .onClaimed(reply, signature, Objects.requireNonNull(access), request.origin());
+            long createdSeconds;
+            if (nonce != null) {
+                nonce.onClaimed(reply, connection.server().router(), Objects.requireNonNull(access));
+                createdSeconds = nonce.createdSeconds();
+            } else {
+                RestRequest.Signature signature = Objects.requireNonNull(request.signature());
+                connection
+                        .server()
+                        .signatures()
+                        .onClaimed(reply, signature, Objects.requireNonNull(access), request.origin());
+                createdSeconds = signature.createdSeconds();
+            }
             if (connection.isClosed()) {
                 return;
             }
-            session.signed(signature.createdSeconds());
+            session.signed(createdSeconds);
             begin();
         } catch (RestException refused) {
             refuse(refused);
@@ -365,7 +392,7 @@ final class CommandExchange {
 
     private void fail(Reply.Failure failure) {
         rememberToken();
-        finish(connection.server().refusal(parsed.format(), RestErrors.statusOf(failure), failure.line()));
+        refuse(RestException.of(failure));
     }
 
     private void finish(RestResponse response) {

@@ -55,6 +55,30 @@ class IdempotencyTest {
         assertThat(rest.hasIssuedItsLastIndex()).isTrue();
     }
 
+    @Test
+    void blockingCommandRunsAtMostOnceWithTheOfferedNonce() {
+        String pop = "[\"BLPOP\",\"jobs\",\"0\"]";
+        http.ask("GET", "/rpush/jobs/a/b", "");
+        String nonce =
+                "Meridian-Nonce: " + http.post("/", pop, "Idempotency-Key: k").header("meridian-nonce");
+
+        is(http.post("/", pop, nonce), 200, "{\"result\":[\"jobs\",\"a\"]}");
+        try (HttpPeer other = rest.connect()) {
+            assertThat(other.post("/", pop, nonce).body()).startsWith("{\"error\":\"UNKNOWN ");
+        }
+        is(http.ask("GET", "/llen/jobs", ""), 200, "{\"result\":1}");
+    }
+
+    @Test
+    void requestWithAnOldOrMalformedNonceDoesNotRun() {
+        assertThat(http.ask("GET", "/incr/n", "", "Meridian-Nonce: 1000-0123456789abcdef")
+                        .body())
+                .contains("UNKNOWN ");
+        assertThat(http.ask("GET", "/incr/n", "", "Meridian-Nonce: soon").body())
+                .contains("invalid Meridian-Nonce");
+        is(http.ask("GET", "/exists/n", ""), 200, "{\"result\":0}");
+    }
+
     /** Only a client that sent a transaction gets EXECABORT. */
     @Test
     void outOfMemoryErrorIsTheSameWithAKey() {

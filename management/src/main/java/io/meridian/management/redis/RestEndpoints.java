@@ -66,7 +66,8 @@ public final class RestEndpoints {
                         "Meridian-Consistency",
                         "The level of the reads: eventual, session, bounded=MS or linearizable.")
                 .header("Upstash-Sync-Token", "From an earlier response; reads see at least what it covers.")
-                .header("Idempotency-Key", "A request with the same key is applied only once.");
+                .header("Idempotency-Key", "A request with the same key is applied only once.")
+                .header("Meridian-Nonce", "From the refusal of an Idempotency-Key. The request runs at most once.");
     }
 
     private Endpoint events(String name, String summary, String path) {

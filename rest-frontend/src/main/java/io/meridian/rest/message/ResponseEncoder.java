@@ -29,11 +29,12 @@ public final class ResponseEncoder {
 
     private static final byte[] CONTINUE = ascii("HTTP/1.1 100 Continue\r\n\r\n");
     private static final String EXPOSED =
-            "upstash-sync-token, meridian-served-by, meridian-consistency, meridian-staleness-ms";
+            "upstash-sync-token, meridian-served-by, meridian-consistency, meridian-staleness-ms, meridian-nonce";
     private static final String ALLOWED = "authorization, content-type, upstash-encoding, upstash-sync-token,"
             + " upstash-response-format, upstash-telemetry-runtime, upstash-telemetry-sdk, upstash-telemetry-platform,"
             + " upstash-telemetry-retry, meridian-consistency, idempotency-key, last-event-id, cache-control, pragma,"
-            + " traceparent, tracestate, signature, signature-input, content-digest, meridian-request-encoding";
+            + " traceparent, tracestate, signature, signature-input, content-digest, meridian-request-encoding,"
+            + " meridian-nonce";
     private static final String LINE_END = "\r\n";
     private static final Pattern ZERO_WEIGHT = Pattern.compile("[qQ]=0(\\.0*)?");
     private static final int GZIP_BYTES_MIN = 1024;
