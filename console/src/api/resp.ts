@@ -3,9 +3,9 @@ import { toLossyText, type Bytes } from "../lib/bytes";
 
 /** An error reply. */
 export class RedisError extends Error {
-  /** Whether a write may have been applied despite the error. */
+  /** Whether a write may have been applied: a transient refusal can answer the browser's own repetition of it. */
   get isOutcomeUnknown(): boolean {
-    return this.message.startsWith("UNKNOWN");
+    return /^(UNKNOWN|BUSY|CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|ERR max daily request limit)\b/.test(this.message);
   }
 
   /** Whether the request or its reply exceeds the database's limit. REST uses one message for both. */

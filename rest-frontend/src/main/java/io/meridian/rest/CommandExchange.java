@@ -87,7 +87,9 @@ final class CommandExchange {
             parsed = parsed.withIdempotencyKey(request.headers(), connection.server());
             commands = parsed.commands();
             replies = new @Nullable Reply[commands.size()];
-            nonce = RequestNonce.in(request).orElse(null);
+            nonce = RequestNonce.in(request)
+                    .filter(_ -> hasAllowedWrite(opened))
+                    .orElse(null);
             if (request.signature() == null && nonce == null) {
                 begin();
             } else {
@@ -98,6 +100,11 @@ final class CommandExchange {
             return;
         }
         resume();
+    }
+
+    /** Only such a request records its nonce, so that read-only users cannot fill the table. */
+    private boolean hasAllowedWrite(Access user) {
+        return commands.stream().anyMatch(line -> connection.server().isAllowedWrite(line, user));
     }
 
     private void begin() throws RestException {

@@ -26,6 +26,7 @@ import io.meridian.rest.transport.Timeouts;
 import io.meridian.rest.transport.UnsentResponseBudget;
 import io.meridian.router.LoopContext;
 import io.meridian.router.Router;
+import io.meridian.router.common.Access;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientPort;
 import io.meridian.router.listener.ClientTls;
@@ -223,6 +224,16 @@ public final class RestServer implements AutoCloseable {
     /** Whether a command is a write. */
     boolean isWrite(Args args) {
         return router.commands().find(args).orElse(null) instanceof Command.Write;
+    }
+
+    /** Whether a command is a valid write that the user may run. */
+    boolean isAllowedWrite(Args args, Access user) {
+        try {
+            return router.commands().require(args) instanceof Command.Write write
+                    && user.permissions().denial(write.spec(), args).isEmpty();
+        } catch (CommandException _) {
+            return false;
+        }
     }
 
     /** Whether a command may block. */

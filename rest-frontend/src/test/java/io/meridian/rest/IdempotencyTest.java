@@ -4,6 +4,7 @@ package io.meridian.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.rest.HttpPeer.Answer;
+import io.meridian.router.testing.SingleNode;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,19 @@ class IdempotencyTest {
             assertThat(other.post("/", pop, nonce).body()).startsWith("{\"error\":\"UNKNOWN ");
         }
         is(http.ask("GET", "/llen/jobs", ""), 200, "{\"result\":1}");
+    }
+
+    @Test
+    void readOnlyUserCannotUseUpNonces() {
+        String nonce = "Meridian-Nonce: "
+                + http.post("/", "[\"BLPOP\",\"l\",\"0\"]", "Idempotency-Key: k")
+                        .header("meridian-nonce");
+        String reader = "Authorization: Bearer " + SingleNode.READER_TOKEN;
+
+        is(http.askWithoutToken("GET", "/exists/n", "", reader, nonce), 200, "{\"result\":0}");
+        assertThat(http.askWithoutToken("GET", "/incr/n", "", reader, nonce).body())
+                .contains("NOPERM");
+        is(http.ask("GET", "/incr/n", "", nonce), 200, "{\"result\":1}");
     }
 
     @Test

@@ -65,7 +65,13 @@ public record RequestNonce(long createdSeconds, long random) {
 
     /** Takes the reply to {@link #claimLine}, and throws unless this is certainly the first attempt. */
     public void onClaimed(Reply reply, Router router, Access access) throws RestException {
-        if (!SignatureCommands.verdictIn(reply).equals(Optional.of(NonceTable.Verdict.ACCEPTED))) {
+        NonceTable.Verdict verdict = SignatureCommands.verdictIn(reply).orElse(null);
+        if (verdict == null || verdict == NonceTable.Verdict.FULL) {
+            String cause = reply instanceof Reply.Failure failure ? failure.line() : "too many recent nonces";
+            throw RestException.of(FailureKind.UNKNOWN.failure(
+                    "this attempt was not run, because its Meridian-Nonce cannot be recorded: " + cause));
+        }
+        if (verdict != NonceTable.Verdict.ACCEPTED) {
             throw RestException.of(MAY_HAVE_RUN);
         }
         router.nonceSweeps().schedule(access.databaseId());
