@@ -84,6 +84,8 @@ public enum Flag {
     FRAMES_TRANSACTION,
     /** Runs in a group where its database is not open, because it may be about to arrive there: a move's step. */
     BEFORE_OPEN,
+    /** Uses the database's hidden keys, so it needs the main group, and the database awake. */
+    USES_HIDDEN_KEYS,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

@@ -16,9 +16,10 @@ import java.util.regex.Pattern;
  *
  * @param digest the sum that the keys add to a digest. It identifies their content, on every replica of the group
  * @param firstExpiry when the first key or hash field expires; {@link Long#MAX_VALUE} if none does
+ * @param firstAlarm the earliest alarm among the hidden keys; {@link Long#MAX_VALUE} if there is none
  * @param numbered the numbered databases that have keys, in ascending order
  */
-public record SleepingKeys(int database, Digest digest, long firstExpiry, List<Counts> numbered) {
+public record SleepingKeys(int database, Digest digest, long firstExpiry, long firstAlarm, List<Counts> numbered) {
     private static final Pattern FILE_NAME = Pattern.compile("db-[0-9]{1,9}-[0-9a-f]{32}");
 
     public SleepingKeys {
@@ -77,7 +78,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, List<C
      * Appends the stub.
      *
      * <pre>
-     * stub   = database:varint digest:i64 i64 firstExpiry:i64 count:varint counts*
+     * stub   = database:varint digest:i64 i64 firstExpiry:i64 firstAlarm:i64 count:varint counts*
      * counts = number:u8 size:varint bytes:varint expiring:varint fieldExpiring:varint meanExpiry:i64
      * </pre>
      */
@@ -86,6 +87,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, List<C
         out.i64(digest.high());
         out.i64(digest.low());
         out.i64(firstExpiry);
+        out.i64(firstAlarm);
         out.varint(numbered.size());
         for (Counts counts : numbered) {
             out.u8(counts.number);
@@ -104,10 +106,11 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, List<C
         }
         Digest digest = new Digest(in.i64(), in.i64());
         long firstExpiry = in.i64();
+        long firstAlarm = in.i64();
         List<Counts> numbered = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             numbered.add(new Counts(in.u8(), in.varint(), in.varint(), in.varint(), in.varint(), in.i64()));
         }
-        return new SleepingKeys((int) database, digest, firstExpiry, numbered);
+        return new SleepingKeys((int) database, digest, firstExpiry, firstAlarm, numbered);
     }
 }

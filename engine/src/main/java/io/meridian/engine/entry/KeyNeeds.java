@@ -22,6 +22,7 @@ public final class KeyNeeds {
 
     public static boolean needsKeys(Spec spec) {
         return spec.has(Flag.RUNS_COMMANDS)
+                || spec.has(Flag.USES_HIDDEN_KEYS)
                 || (spec.requestPolicy().coversAllKeys() && spec.family() != Family.SCRIPTING)
                 || spec.keys().stream().anyMatch(keys -> !keys.flags().contains(KeyFlag.NOT_KEY));
     }

@@ -10,7 +10,7 @@ final class DatabaseKeys extends DueHeap.Item {
     final int id;
 
     /** By number; null for a numbered database without a table, and for all while the database is asleep. */
-    final @Nullable NumberedKeys[] numbered = new @Nullable NumberedKeys[GroupKeys.NUMBERS];
+    final @Nullable NumberedKeys[] numbered = new @Nullable NumberedKeys[GroupKeys.TABLES];
 
     private final Databases all;
 
@@ -87,6 +87,14 @@ final class DatabaseKeys extends DueHeap.Item {
             first = keys == null ? first : Math.min(first, keys.firstExpiry());
         }
         all.expiring.schedule(this, first);
+    }
+
+    void setAlarm(long millis) {
+        all.alarms.set(id, millis);
+    }
+
+    long alarm() {
+        return all.alarms.of(id);
     }
 
     boolean hasNoTable() {

@@ -6,6 +6,7 @@ import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.memory.MemoryAccount;
+import io.meridian.engine.ordered.Alarms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -29,6 +30,7 @@ public final class Databases {
     /** In no particular order, which differs between replicas. */
     final List<DatabaseKeys> resident = new ArrayList<>();
 
+    final Alarms alarms;
     final Residency residency;
     private final GroupKeys.Common common;
     private final OutboundKeys.Tracker outbound;
@@ -38,6 +40,7 @@ public final class Databases {
     Databases(GroupKeys group, GroupKeys.Common common, MemoryAccount memory) {
         this.common = common;
         this.memory = memory;
+        this.alarms = new Alarms(group.effects()::alarmsChanged);
         this.outbound = group.outboundKeys();
         this.residency = new Residency(group, this, common.hash());
     }
@@ -74,7 +77,7 @@ public final class Databases {
 
     /** Gives a numbered database an empty table. */
     NumberedKeys addTable(DatabaseKeys owner, int number) {
-        NumberedKeys keys = new NumberedKeys(common, owner);
+        NumberedKeys keys = new NumberedKeys(common, owner, number == GroupKeys.HIDDEN);
         set(owner, number, keys);
         return keys;
     }
@@ -82,6 +85,9 @@ public final class Databases {
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
         owner.numbered[number] = keys;
         outbound.attach(owner.id, number, keys);
+        if (number == GroupKeys.HIDDEN) {
+            owner.setAlarm(keys.firstAlarm());
+        }
     }
 
     /** Installs a table from a snapshot. */
@@ -101,7 +107,13 @@ public final class Databases {
                 owner,
                 loaded.number(),
                 new NumberedKeys(
-                        loaded.keys(), loaded.expiries(), loaded.fieldExpiries(), common, owner, loaded.bytes()));
+                        loaded.keys(),
+                        loaded.expiries(),
+                        loaded.fieldExpiries(),
+                        loaded.index(),
+                        common,
+                        owner,
+                        loaded.bytes()));
     }
 
     /** Removes a numbered database's table without uncounting its keys. A running snapshot takes it over. */
@@ -120,6 +132,9 @@ public final class Databases {
             owner.count(-keys.table.size(), -keys.memoryBytes());
             detach(owner, number);
             owner.reschedule();
+            if (number == GroupKeys.HIDDEN) {
+                owner.setAlarm(Alarms.NEVER);
+            }
             if (owner.hasNoTable()) {
                 var _ = byId.remove(owner.id);
                 unlist(owner);
@@ -134,11 +149,12 @@ public final class Databases {
             return;
         }
         residency.discardFile(owner);
+        owner.setAlarm(Alarms.NEVER);
         if (owner.stub != null) {
             count(-owner.size, -owner.bytes);
             var _ = byId.remove(id);
         }
-        for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+        for (int number = 0; number < GroupKeys.TABLES; number++) {
             drop(owner, number);
         }
     }
@@ -156,7 +172,7 @@ public final class Databases {
             if (stub != null) {
                 sleepers.add(stub);
             }
-            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+            for (int number = 0; number < GroupKeys.TABLES; number++) {
                 NumberedKeys keys = database.numbered[number];
                 if (keys != null && keys.table.size() > 0) {
                     keys.part = new SnapshotPart(id, number, keys, kept);

@@ -68,7 +68,9 @@ final class EvictionSample {
      */
     static Victims choose(
             @Nullable NumberedKeys[] numbered, EvictionPolicy policy, long bytes, int keysMax, long random) {
-        return new EvictionSample(numbered, policy, random).choose(bytes, Math.min(keysMax, VICTIMS_MAX));
+        // Hidden keys are never evicted.
+        return new EvictionSample(Arrays.copyOf(numbered, GroupKeys.NUMBERS), policy, random)
+                .choose(bytes, Math.min(keysMax, VICTIMS_MAX));
     }
 
     private Victims choose(long bytes, int keysMax) {

@@ -38,6 +38,12 @@ public final class GroupKeys {
     /** The number of numbered databases (SELECT) in each database. */
     public static final int NUMBERS = 16;
 
+    /** The number of the hidden keyspace, which no client can select. It is in the database's main group. */
+    public static final int HIDDEN = NUMBERS;
+
+    /** The number of key tables in a database: the numbered databases and the hidden keyspace. */
+    static final int TABLES = HIDDEN + 1;
+
     /** The exclusive upper bound for database ids. */
     public static final int DATABASES_MAX = DatabaseMap.IDS_MAX;
 
@@ -77,7 +83,7 @@ public final class GroupKeys {
         this.hash = SipHash.seeded(seed);
         this.common = new Common(hash, removals, useClock, inPlace);
         this.databases = new Databases(this, common, memory);
-        this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases));
+        this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases), false);
     }
 
     /** The group's current feature level. */

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -94,7 +95,13 @@ public final class KeysLoader {
 
     /** The loaded keys of one numbered database. */
     record Table(
-            int database, int number, KeyTable keys, ExpiryIndex expiries, ExpiryIndex fieldExpiries, long bytes) {}
+            int database,
+            int number,
+            KeyTable keys,
+            ExpiryIndex expiries,
+            ExpiryIndex fieldExpiries,
+            @Nullable SortedIndex index,
+            long bytes) {}
 
     /** @param version the highest version that a key may have */
     KeysLoader(SipHash hash, ValueTypes types, long version, Consumer<Table> into) {
@@ -108,7 +115,7 @@ public final class KeysLoader {
     public Block decode(ByteReader in) {
         long database = in.varint();
         int number = in.u8();
-        if (database < 0 || database >= GroupKeys.DATABASES_MAX || number >= GroupKeys.NUMBERS) {
+        if (database < 0 || database >= GroupKeys.DATABASES_MAX || number >= GroupKeys.TABLES) {
             throw new CorruptBytesException("invalid numbered database " + database + "/" + number);
         }
         long size = in.varint();
@@ -217,12 +224,14 @@ public final class KeysLoader {
             throw new CorruptBytesException(
                     numbered.table.size() + " keys loaded, but the declared total is " + numbered.size);
         }
+        KeyTable keys = numbered.table.build();
         into.accept(new Table(
                 numbered.database,
                 numbered.number,
-                numbered.table.build(),
+                keys,
                 new ExpiryIndex(Slot::expiry, numbered.expiries),
                 new ExpiryIndex(Slot::nextFieldExpiry, numbered.fieldExpiries),
+                numbered.number == GroupKeys.HIDDEN ? HiddenKeys.indexOf(keys) : null,
                 numbered.bytes));
     }
 }

@@ -9,6 +9,8 @@ import io.meridian.engine.database.RestoreLocks;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
@@ -169,6 +171,12 @@ public interface KeyspaceView {
 
     /** Visits every unexpired key until the visitor returns false. */
     void forEach(BiPredicate<Bytes, Value> visitor);
+
+    /** The database's hidden keys, which only its main group has. A mutation may change them. */
+    HiddenKeyspace hiddenKeys();
+
+    /** The earliest alarm of each of the group's databases, for reading only. It wakes none. */
+    Alarms alarms();
 
     /** See {@link AuxiliaryState#chargedBytes}. */
     long auxiliaryBytes();

@@ -85,20 +85,21 @@ public final class MoveSteps {
         long tag = Integer.toUnsignedLong((int) now.sweptTo());
         if (!now.servesAny()) {
             keys.databases().dropAll(database);
-            number = GroupKeys.NUMBERS;
+            number = GroupKeys.TABLES;
         }
-        while (number < GroupKeys.NUMBERS && keys.at(database, number).table.size() == 0) {
+        while (number < GroupKeys.TABLES && keys.at(database, number).table.size() == 0) {
             keys.drop(database, number++);
             tag = 0;
         }
-        if (number == GroupKeys.NUMBERS) {
+        if (number == GroupKeys.TABLES) {
             keys.auxiliary().drop(database, !now.isMain(), !now.servesAny());
             return put(now.swept(Stage.SETTLED, 0));
         }
         NumberedKeys held = keys.at(database, number);
+        boolean isHidden = number == GroupKeys.HIDDEN;
         List<Bytes> foreignKeys = new ArrayList<>();
         long next = held.visitFrom(tag, SWEPT_KEYS, slot -> {
-            if (!now.serves(Slot.key(slot))) {
+            if (isHidden ? !now.isMain() : !now.serves(Slot.key(slot))) {
                 foreignKeys.add(Slot.key(slot));
             }
             return 1;

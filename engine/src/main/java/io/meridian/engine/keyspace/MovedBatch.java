@@ -100,7 +100,7 @@ final class MovedBatch {
 
     private static int number(ByteReader in) {
         int number = in.u8();
-        if (number >= GroupKeys.NUMBERS) {
+        if (number >= GroupKeys.TABLES) {
             throw new CorruptBytesException("invalid numbered database " + number);
         }
         return number;

@@ -5,7 +5,10 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.keyspace.KeyEntry.FieldExpiryEntry;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.SortedIndex;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,10 @@ final class NumberedKeys {
     final ExpiryIndex expiries;
     final ExpiryIndex fieldExpiries;
     final AccessStamps stamps;
+
+    /** The slots in the order of their keys; null unless this is the hidden keyspace. */
+    final @Nullable SortedIndex index;
+
     private final RemovalHistory removals;
     private final DatabaseKeys owner;
     private final InPlaceChanges inPlace;
@@ -30,11 +37,12 @@ final class NumberedKeys {
 
     int outboundNumber;
 
-    NumberedKeys(GroupKeys.Common common, DatabaseKeys owner) {
+    NumberedKeys(GroupKeys.Common common, DatabaseKeys owner, boolean isHidden) {
         this(
                 new KeyTable(common.hash()),
                 new ExpiryIndex(Slot::expiry),
                 new ExpiryIndex(Slot::nextFieldExpiry),
+                isHidden ? new SortedIndex(Slot::compareKey, List.of()) : null,
                 common,
                 owner,
                 0);
@@ -52,12 +60,14 @@ final class NumberedKeys {
             KeyTable table,
             ExpiryIndex expiries,
             ExpiryIndex fieldExpiries,
+            @Nullable SortedIndex index,
             GroupKeys.Common common,
             DatabaseKeys owner,
             long bytes) {
         this.table = table;
         this.expiries = expiries;
         this.fieldExpiries = fieldExpiries;
+        this.index = index;
         this.stamps = new AccessStamps(common.useClock(), owner.id);
         this.removals = common.removals();
         this.owner = owner;
@@ -106,7 +116,9 @@ final class NumberedKeys {
         return stamps.decode(table.accessStampOf(table.tagOf(key), key));
     }
 
-    void put(Bytes key, Object slot) {
+    /** Stores a slot, and returns the one that it replaces. */
+    @Nullable
+    Object put(Bytes key, Object slot) {
         int tag = table.tagOf(key);
         save(tag, key);
         Object old = table.put(tag, key, slot, stamps);
@@ -114,6 +126,11 @@ final class NumberedKeys {
         expiries.replace(old, slot);
         fieldExpiries.replace(old, slot);
         reschedule();
+        if (index != null) {
+            index.put(key, slot);
+            afterHiddenChange(key);
+        }
+        return old;
     }
 
     @Nullable
@@ -125,12 +142,29 @@ final class NumberedKeys {
         Object old = table.remove(tag, key);
         if (old != null) {
             recordOutboundChange(tag, key);
-            removals.removed(tag, Slot.version(old));
+            if (index == null) {
+                removals.removed(tag, Slot.version(old));
+            } else {
+                index.remove(key);
+                afterHiddenChange(key);
+            }
             count(-1, -Slot.memoryBytes(old));
             removeFromIndexes(old);
             reschedule();
         }
         return old;
+    }
+
+    private void afterHiddenChange(Bytes key) {
+        if (key.at(0) == Alarms.TAG) {
+            owner.setAlarm(firstAlarm());
+        }
+    }
+
+    /** The time of the earliest alarm among hidden keys. */
+    long firstAlarm() {
+        Object first = index == null ? null : index.first();
+        return first == null ? Alarms.NEVER : Alarms.timeOf(Slot.key(first));
     }
 
     private void removeFromIndexes(Object slot) {

@@ -9,6 +9,7 @@ import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Optional;
@@ -230,6 +231,11 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     private void recordChange(Bytes key, KeyEvent event) {
         keys.effects().changed(database, number(), key, event);
+    }
+
+    @Override
+    public HiddenKeyspace hiddenKeys() {
+        return new HiddenKeys(this, version);
     }
 
     @Override

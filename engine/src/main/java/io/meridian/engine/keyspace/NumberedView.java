@@ -14,6 +14,8 @@ import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
@@ -236,6 +238,16 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public NumberedView countedWith(ScriptBudget others) {
         root.scriptWork = others;
         return this;
+    }
+
+    @Override
+    public HiddenKeyspace hiddenKeys() {
+        return new HiddenKeys(this, 0);
+    }
+
+    @Override
+    public Alarms alarms() {
+        return keys.databases().alarms;
     }
 
     @Override

@@ -127,8 +127,8 @@ public final class OutboundKeys {
         return database;
     }
 
-    private boolean leaves(Bytes key) {
-        return to.groupOf(key).equals(target);
+    private boolean leaves(int keyNumber, Bytes key) {
+        return (keyNumber == GroupKeys.HIDDEN ? to.main() : to.groupOf(key)).equals(target);
     }
 
     /** Records that a key is about to be changed or removed. */
@@ -136,7 +136,7 @@ public final class OutboundKeys {
         boolean isRead = keyNumber < number || (keyNumber == number && Integer.toUnsignedLong(keyTag) < tag);
         if (isRead
                 && failure.isEmpty()
-                && leaves(key)
+                && leaves(keyNumber, key)
                 && !changed.contains(new Effects.Name(database, keyNumber, key))) {
             changed.add(new Effects.Name(database, keyNumber, key.copy()));
             changedBytes += NAME_BYTES + key.length();
@@ -159,7 +159,7 @@ public final class OutboundKeys {
 
     /** Whether the initial scan is complete. */
     public boolean isScanComplete() {
-        return number == GroupKeys.NUMBERS;
+        return number == GroupKeys.TABLES;
     }
 
     /** Takes the next batch of the scan, which may be empty, or a batch of changed keys if many have piled up. */
@@ -173,7 +173,9 @@ public final class OutboundKeys {
         int walked = number;
         tag = keys.at(database, number)
                 .visitFrom(
-                        tag, BATCH_BYTES, slot -> leaves(Slot.key(slot)) ? batch.add(walked, slot) : SKIPPED_KEY_BYTES);
+                        tag,
+                        BATCH_BYTES,
+                        slot -> leaves(walked, Slot.key(slot)) ? batch.add(walked, slot) : SKIPPED_KEY_BYTES);
         if (tag == KeyTable.TAG_END) {
             number++;
             tag = 0;
@@ -307,7 +309,7 @@ public final class OutboundKeys {
         }
 
         private void attachAll(int database) {
-            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+            for (int number = 0; number < GroupKeys.TABLES; number++) {
                 if (keys.has(database, number)) {
                     attach(database, number, keys.at(database, number));
                 }

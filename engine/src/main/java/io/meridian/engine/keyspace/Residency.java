@@ -205,6 +205,7 @@ public final class Residency {
         private final long changes;
         private final long bytes;
         private final long firstExpiry;
+        private final long firstAlarm;
         private final @Nullable SleepingKeys file;
         private final List<SleepingKeys.Counts> counts = new ArrayList<>();
         private final KeysSnapshot keys;
@@ -214,10 +215,11 @@ public final class Residency {
             this.changes = database.changes;
             this.bytes = database.bytes;
             this.firstExpiry = database.dueMillis();
+            this.firstAlarm = database.alarm();
             this.file = database.file;
             List<SnapshotPart> parts = new ArrayList<>();
             KeysSnapshot.RetainedBytes none = new KeysSnapshot.RetainedBytes();
-            for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+            for (int number = 0; number < GroupKeys.TABLES; number++) {
                 NumberedKeys held = database.numbered[number];
                 if (held != null && held.table.size() > 0) {
                     parts.add(new SnapshotPart(database.id, number, held, none));
@@ -261,7 +263,7 @@ public final class Residency {
 
         /** The stub, given the digest of all keys. Needs no lock. */
         public SleepingKeys stub(Digest digest) {
-            return new SleepingKeys(database.id, digest, firstExpiry, counts);
+            return new SleepingKeys(database.id, digest, firstExpiry, firstAlarm, counts);
         }
     }
 
@@ -285,7 +287,7 @@ public final class Residency {
         database.changes++;
         database.file = stub;
         database.stub = stub;
-        for (int number = 0; number < GroupKeys.NUMBERS; number++) {
+        for (int number = 0; number < GroupKeys.TABLES; number++) {
             databases.detach(database, number);
         }
         databases.unlist(database);
@@ -301,6 +303,7 @@ public final class Residency {
         }
         DatabaseKeys database = databases.findOrAdd(stub.database());
         database.count(stub.size(), stub.bytes());
+        database.setAlarm(stub.firstAlarm());
         replaceWithStub(database, stub);
     }
 

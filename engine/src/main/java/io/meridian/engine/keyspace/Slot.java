@@ -97,6 +97,12 @@ final class Slot {
         return Arrays.compareUnsigned(a, keyStart(left), keyEnd(left), b, keyStart(right), keyEnd(right));
     }
 
+    /** Compares a slot's key with another as unsigned bytes. */
+    static int compareKey(Object slot, Bytes key) {
+        return Arrays.compareUnsigned(
+                keyArray(slot), keyStart(slot), keyEnd(slot), key.array(), key.offset(), key.offset() + key.length());
+    }
+
     private static byte[] keyArray(Object slot) {
         return slot instanceof byte[] packed ? packed : ((KeyEntry) slot).key;
     }

@@ -164,6 +164,9 @@ public final class Effects {
         }
     }
 
+    /** The pseudo-key that changes when an alarm of any database has become earlier. */
+    public static final Name ALARMS = new Name(0, -2, Bytes.EMPTY);
+
     /** The approximate limit on the reported changes of one entry, per database. */
     private static final long CHANGE_BYTES_MAX = 32L << 20;
 
@@ -378,6 +381,13 @@ public final class Effects {
     /** Records that a database's users changed, as a change of a pseudo-key that always counts as watched. */
     public void usersChanged(int database) {
         changed.add(new Name(database, AclUsers.NUMBER, Bytes.EMPTY));
+    }
+
+    /** Records a change of {@link #ALARMS}. */
+    public void alarmsChanged() {
+        if (watched.contains(ALARMS)) {
+            changed.add(ALARMS);
+        }
     }
 
     /** Records that a database was deleted. */

@@ -268,7 +268,9 @@ public final class Routing {
             areSeveral |= layout.isSplit()
                     && (command.requestPolicy().coversAllKeys()
                             || Permissions.optionThatReadsAll(command, line).isPresent());
-            if (command.has(Flag.NEEDS_CONFIGURED_USERS) || command.family() == Family.MERIDIAN) {
+            if (command.has(Flag.NEEDS_CONFIGURED_USERS)
+                    || command.has(Flag.USES_HIDDEN_KEYS)
+                    || command.family() == Family.MERIDIAN) {
                 add(layout.main());
             }
             RequestPolicy.forEachKey(command, line, visitor -> add(line.bytesAt(visitor)));

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.ordered;
+
+import io.meridian.engine.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** A database's hidden keys as one command sees them. Only a mutation may call the methods that change something. */
+public interface HiddenKeyspace {
+    /** A key and its value. Neither ever changes, so both stay valid after the group's lock is released. */
+    record Entry(Bytes key, Bytes value) {}
+
+    @Nullable
+    Bytes get(Bytes key);
+
+    /** The first entry whose key is at least this one. */
+    @Nullable
+    Entry ceiling(Bytes key);
+
+    /** The last entry whose key is less than this one. */
+    @Nullable
+    Entry lower(Bytes key);
+
+    /** Stores copies of a key and a value; returns the previous value. */
+    @Nullable
+    Bytes put(Bytes key, Bytes value);
+
+    /** Removes a key; returns its value. */
+    @Nullable
+    Bytes remove(Bytes key);
+
+    /** The cluster's agreed wall clock. Unlike group time it needs no conversion when the database moves. */
+    long nowMillis();
+
+    /** A number that differs between databases and between log entries, and is the same on every replica. */
+    long seed();
+
+    /** Whether the database has reached its memory limit, so that new data must be refused. */
+    boolean isFull();
+
+    /** Whether the database is far over that limit, so that even work that has begun must not add more. */
+    boolean isOverdrawn();
+
+    /** Reserves memory that the command will take beyond its own arguments, or throws OOM. */
+    void reserve(long bytes);
+}
