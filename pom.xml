@@ -27,6 +27,7 @@
     <module>resp-frontend</module>
     <module>rest-frontend</module>
     <module>control</module>
+    <module>queue</module>
     <module>management</module>
     <module>server</module>
     <module>chaos-tests</module>
@@ -267,6 +268,11 @@
         <groupId>io.fabric8</groupId>
         <artifactId>certmanager-model</artifactId>
         <version>7.4.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>9.2.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-queue</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-management</artifactId>
       <version>${project.version}</version>
     </dependency>

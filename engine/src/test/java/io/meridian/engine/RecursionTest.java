@@ -44,6 +44,7 @@ class RecursionTest {
     private static final String TRANSACTION = "transactions do not nest";
     private static final String SYNTAX = "the only input is the resource command-syntax.txt";
     private static final String ONCE = "delegates once, to an instance that does not delegate";
+    private static final String TYPES = "follows the declarations of records, none of which contains itself";
 
     /** By class. If this test fails for new code, give it a depth limit and then add a line here. */
     private static final Map<String, String> BOUNDS = Map.ofEntries(
@@ -69,6 +70,9 @@ class RecursionTest {
             entry("ReplyCodec", REPLY),
             entry("RetainedReply", REPLY),
             entry("ReplySize", REPLY),
+            entry("BasicCodec", TYPES),
+            entry("Codec", TYPES),
+            entry("RecordCodec", TYPES),
             entry("DueHeap", "a binary heap of an int-sized list is at most 31 levels deep"),
             entry("CommandReplies", ONCE),
             entry("JsonBuilder", ONCE),

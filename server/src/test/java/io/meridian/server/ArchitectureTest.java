@@ -40,14 +40,17 @@ final class ArchitectureTest {
             lua lua.text lua.runtime lua.compiler lua.library.common lua.library.string lua.library.json
             lua.library.binary lua.library
 
-            engine engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
+            engine engine.codec engine.ordered
+            engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.database engine.placement engine.usage engine.script engine.keyspace engine.option engine.command
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
             engine.family.json engine.family.generic engine.family.dump engine.family.script engine.family.pubsub
             engine.family.acl engine.family.connection engine.family.cluster engine.family.server
-            engine.family.catalog engine.family
+            engine.family.catalog
+            engine.queue.model engine.queue
+            engine.family.queue engine.family
 
             metadata
 
@@ -72,6 +75,9 @@ final class ArchitectureTest {
             control.common control.operation control.doctor control.records control.catalog control.usage
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
+
+            queue.common queue.api
+            queue
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster
@@ -137,7 +143,8 @@ final class ArchitectureTest {
         allows("console", "http");
         allows("rest", "engine", "http", "metadata", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
-        allows("management", "control", "engine", "http", "metadata", "proto", "router");
+        allows("queue", "control", "engine", "http", "metadata", "proto", "router");
+        allows("management", "control", "engine", "http", "metadata", "proto", "queue", "router");
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.meridian.server..")
@@ -435,6 +442,7 @@ final class ArchitectureTest {
                 "io.meridian.console..",
                 "io.meridian.http..",
                 "io.meridian.rest..",
+                "io.meridian.queue..",
                 "io.meridian.management..",
                 "io.meridian.server..");
         onlyIn(
@@ -442,6 +450,7 @@ final class ArchitectureTest {
                 "io.meridian.http..",
                 "io.meridian.rest..",
                 "io.meridian.control.operation",
+                "io.meridian.queue..",
                 "io.meridian.management..",
                 "io.meridian.server..");
         onlyIn(

@@ -10,8 +10,8 @@ import java.util.function.IntPredicate;
 /**
  * When each database of a group next has work to do, whether or not it is asleep.
  *
- * <p>An alarm is a hidden key with the tag {@link #TAG}, whose first part is a time of the agreed wall clock. This index
- * of each database's earliest one is derived from the keys. Changed under the group's exclusive lock.
+ * <p>An alarm is a hidden key with the tag {@link #TAG}, whose first part is a time of the agreed wall clock. This
+ * index of each database's earliest one is derived from the keys. Changed under the group's exclusive lock.
  */
 public final class Alarms {
     /** The lowest tag, so that a database's first hidden key is its earliest alarm. */

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The commands that carry the queue's operations, and the list of those operations.
+ *
+ * <p>Start reading at {@link io.meridian.engine.family.queue.QueueCommands}.
+ */
+@NullMarked
+package io.meridian.engine.family.queue;
+
+import org.jspecify.annotations.NullMarked;

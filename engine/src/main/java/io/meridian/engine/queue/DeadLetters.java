@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.Message;
+import java.util.Optional;
+
+/** The messages that have failed for good. They stay until they are deleted, retried or too old, never for space. */
+public final class DeadLetters {
+    private final QueueState queue;
+
+    DeadLetters(QueueState queue) {
+        this.queue = queue;
+    }
+
+    /** The caller records the letter's time in the message's progress. */
+    DeadLetter add(Message message, Answer last) {
+        DeadLetter letter = new DeadLetter(
+                queue.nowMillis(), message.number(), queue.isOverdrawn() ? last.withoutContent() : last.excerpt());
+        queue.tables().put(QueueTables.DEAD_LETTERS, keyOf(letter), letter);
+        queue.totals().deadLetters++;
+        return letter;
+    }
+
+    /** Finds a letter by its {@link DeadLetter#id}. */
+    public Optional<DeadLetter> find(String id) {
+        int dash = id.indexOf('-');
+        try {
+            Key key = Key.of(Long.parseLong(id, 0, Math.max(0, dash), 10))
+                    .then(Long.parseLong(id, dash + 1, id.length(), 10));
+            return queue.tables().find(QueueTables.DEAD_LETTERS, key);
+        } catch (NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Removes a letter. Its message stays in the log. */
+    public void remove(DeadLetter letter) {
+        queue.tables().remove(QueueTables.DEAD_LETTERS, keyOf(letter));
+        queue.totals().deadLetters--;
+        StoredMessage stored = queue.messages().get(letter.message());
+        stored = stored.with(stored.progress().withDeadMillis(0));
+        queue.messages().save(stored);
+        queue.retention().retireIfUnused(stored);
+    }
+
+    Optional<DeadLetter> oldest() {
+        return queue.tables().first(QueueTables.DEAD_LETTERS, Key.ROOT).map(Tables.Row::value);
+    }
+
+    private static Key keyOf(DeadLetter letter) {
+        return Key.of(letter.millis()).then(letter.message());
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.Event;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.Progress.Stage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Hands messages to a dispatcher, and takes them back if it stops renewing its lease. */
+final class Leases {
+    /** A message whose sending keeps killing its dispatcher becomes a dead letter. */
+    private static final int INTERRUPTIONS_MAX = 10;
+
+    /** How long a message waits that could grow an overdrawn database. */
+    private static final long OVERDRAWN_MILLIS = 10_000;
+
+    private final QueueState queue;
+    private final Tables tables;
+    private final long holder;
+
+    /** @param sequence that of the holder's latest {@link Sync} */
+    record Lease(long sequence, long untilMillis) {}
+
+    Leases(QueueState queue, long holder) {
+        this.queue = queue;
+        this.tables = queue.tables();
+        this.holder = holder;
+    }
+
+    boolean hasSeen(long sequence) {
+        return find().filter(lease -> lease.sequence >= sequence).isPresent();
+    }
+
+    private Optional<Lease> find() {
+        return tables.find(QueueTables.LEASES, Key.of(holder));
+    }
+
+    /** Extends the lease, or removes it if it covers no claim. */
+    void renew(long sequence) {
+        boolean isNeeded = tables.first(QueueTables.CLAIMS, Key.of(holder)).isPresent();
+        long untilMillis = isNeeded ? queue.nowMillis() + Sync.LEASE_MILLIS : 0;
+        queue.timers()
+                .move(
+                        Timers.Alarm.of(Timers.Kind.LEASE, holder),
+                        find().map(Lease::untilMillis).orElse(0L),
+                        untilMillis);
+        if (isNeeded) {
+            tables.put(QueueTables.LEASES, Key.of(holder), new Lease(sequence, untilMillis));
+        } else {
+            tables.remove(QueueTables.LEASES, Key.of(holder));
+        }
+    }
+
+    /** Claims the next ready message; empty if that turned out to have to wait. */
+    Optional<Claim> claimNext() {
+        StoredMessage stored = queue.lanes().next();
+        if (queue.fifoQueues().mustHoldBack(stored)) {
+            queue.lanes().remove(stored);
+            queue.fifoQueues().putBack(stored);
+            return Optional.empty();
+        }
+        if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
+            queue.lanes().remove(stored);
+            queue.messages().schedule(stored.with(stored.progress().withDue(queue.nowMillis() + OVERDRAWN_MILLIS)));
+            return Optional.empty();
+        }
+        queue.lanes().start(stored);
+        Claim claim = new Claim(stored.message().number(), queue.nonceOf(queue.nextNumber()));
+        tables.put(QueueTables.CLAIMS, Key.of(holder).then(claim.message()), claim);
+        queue.totals().count(new DailyCounts(0, 1, 0, 0, 0, 0));
+        StoredMessage active = stored.with(stored.progress().at(Stage.ACTIVE, claim.token(), holder));
+        queue.messages().save(queue.messages().logged(active, Event.State.ACTIVE));
+        return Optional.of(claim);
+    }
+
+    /**
+     * Returns the claims that the holder has never heard of to their lanes.
+     *
+     * @return those of its claims that it must abort
+     */
+    List<Claim> reconcile(List<Claim> held) {
+        Set<Claim> known = new HashSet<>(held);
+        claims().filter(claim -> !known.contains(claim))
+                .forEach(claim -> new Settlement(queue).settle(Attempt.returned(claim, 0)));
+        return held.stream()
+                .filter(claim -> queue.messages()
+                        .claimed(claim)
+                        .filter(stored -> !stored.progress().isCancelRequested())
+                        .isEmpty())
+                .toList();
+    }
+
+    /** Takes back all of the holder's messages. They are sent again without using a retry. */
+    void expire() {
+        tables.remove(QueueTables.LEASES, Key.of(holder));
+        claims().forEach(claim -> {
+            StoredMessage stored = queue.messages().get(claim.message());
+            Progress progress = stored.progress();
+            int interruptions = progress.interruptions() + 1;
+            queue.messages()
+                    .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));
+            new Settlement(queue)
+                    .settle(
+                            interruptions <= INTERRUPTIONS_MAX
+                                    ? Attempt.returned(claim, 0)
+                                    : new Attempt(
+                                            claim,
+                                            Attempt.Verdict.FATAL,
+                                            0,
+                                            Answer.ofError(
+                                                    "the delivery was interrupted " + interruptions + " times")));
+        });
+    }
+
+    private Stream<Claim> claims() {
+        return tables.rows(QueueTables.CLAIMS, Key.of(holder)).map(Tables.Row::value);
+    }
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.Event;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.Progress.Stage;
+import java.util.Optional;
+
+/** Moves messages from stage to stage. A method that takes a {@link StoredMessage} needs its current progress. */
+public final class Messages {
+    private final QueueState queue;
+    private final Tables tables;
+
+    Messages(QueueState queue) {
+        this.queue = queue;
+        this.tables = queue.tables();
+    }
+
+    public Optional<StoredMessage> find(long number) {
+        Key key = Key.of(number);
+        return tables.find(QueueTables.PROGRESS, key)
+                .map(progress -> new StoredMessage(tables.get(QueueTables.MESSAGES, key), progress));
+    }
+
+    public Optional<StoredMessage> find(String id) {
+        return find(Message.numberOf(id)).filter(stored -> stored.message().id().equals(id));
+    }
+
+    StoredMessage get(long number) {
+        return find(number).orElseThrow();
+    }
+
+    /** The message of a claim that is still in force. */
+    Optional<StoredMessage> claimed(Claim claim) {
+        return find(claim.message())
+                .filter(stored -> stored.progress().stage() == Stage.ACTIVE
+                        && stored.progress().ticket() == claim.token());
+    }
+
+    /** Stores a message for a URL, regardless of memory and of the quotas for messages. */
+    public Message add(MessageSpec spec, long notBeforeMillis) {
+        return add(spec, notBeforeMillis, 0);
+    }
+
+    Message add(MessageSpec spec, long notBeforeMillis, long parent) {
+        long number = queue.nextNumber();
+        Message message = new Message(number, queue.nonceOf(number), queue.nowMillis(), notBeforeMillis, parent, spec);
+        tables.put(QueueTables.MESSAGES, Key.of(number), message);
+        queue.totals().unfinished++;
+        queue.totals().count(new DailyCounts(1, 0, 0, 0, 0, spec.body().length()));
+        queue.lanes().declare(spec);
+        StoredMessage stored =
+                logged(new StoredMessage(message, Progress.initial(notBeforeMillis)), Event.State.CREATED);
+        if (spec.queue().isEmpty()) {
+            schedule(stored);
+        } else {
+            save(stored);
+            queue.fifoQueues().append(message);
+        }
+        return message;
+    }
+
+    void save(StoredMessage stored) {
+        tables.put(QueueTables.PROGRESS, stored.key(), stored.progress());
+    }
+
+    /** Lets a message that is in no line wait for its time, or else for its lane. */
+    void schedule(StoredMessage stored) {
+        long dueMillis = stored.progress().dueMillis();
+        if (dueMillis > queue.nowMillis()) {
+            queue.timers().move(alarmOf(stored), 0, dueMillis);
+            save(stored.with(stored.progress().at(Stage.DELAYED)));
+        } else {
+            save(stored.with(stored.progress().at(Stage.READY, queue.lanes().append(stored.message()), 0)));
+        }
+    }
+
+    private static Timers.Alarm alarmOf(StoredMessage stored) {
+        return Timers.Alarm.of(Timers.Kind.MESSAGE, stored.message().number());
+    }
+
+    /** Ends a message's delay; returns false if it is not waiting for one. */
+    public boolean expedite(StoredMessage stored) {
+        if (stored.progress().stage() != Stage.DELAYED) {
+            return false;
+        }
+        queue.timers().move(alarmOf(stored), stored.progress().dueMillis(), 0);
+        schedule(stored.with(stored.progress().withDue(queue.nowMillis())));
+        return true;
+    }
+
+    /**
+     * Cancels a message; returns false if it has ended or been canceled before. An active one ends with its attempt,
+     * which may still succeed.
+     */
+    public boolean cancel(StoredMessage stored) {
+        Progress progress = stored.progress();
+        if (progress.stage().isFinal() || progress.isCancelRequested()) {
+            return false;
+        }
+        StoredMessage requested = logged(stored.with(progress.withCancelRequested()), Event.State.CANCEL_REQUESTED);
+        switch (progress.stage()) {
+            case ACTIVE -> {
+                save(requested);
+                return true;
+            }
+            case QUEUED -> queue.fifoQueues().skip(stored.message());
+            case DELAYED -> queue.timers().move(alarmOf(stored), progress.dueMillis(), 0);
+            case READY -> queue.lanes().remove(stored);
+            case DELIVERED, FAILED, CANCELED -> throw new IllegalStateException("the message has ended");
+        }
+        finish(requested, Stage.CANCELED, Answer.NONE);
+        return true;
+    }
+
+    /** Ends a message that is in no line and has no claim. */
+    void finish(StoredMessage stored, Stage end, Answer last) {
+        queue.totals().unfinished--;
+        queue.totals()
+                .count(new DailyCounts(
+                        0,
+                        0,
+                        end == Stage.DELIVERED ? 1 : 0,
+                        end == Stage.FAILED ? 1 : 0,
+                        end == Stage.CANCELED ? 1 : 0,
+                        0));
+        Optional<Answer> status = end == Stage.DELIVERED ? Optional.of(last.withoutContent()) : Optional.empty();
+        StoredMessage ended = logged(stored.with(stored.progress().at(end)), Event.State.valueOf(end.name()), status);
+        save(ended);
+        releaseIfSettled(ended);
+        if (stored.message().parent() != 0) {
+            StoredMessage parent = get(stored.message().parent());
+            parent = parent.with(parent.progress().plusCallbacks(-1));
+            save(parent);
+            releaseIfSettled(parent);
+        }
+        for (QueueExtension extension : queue.extensions()) {
+            extension.onFinished(queue, ended, last);
+        }
+    }
+
+    /** Gives up a message's place in its FIFO queue once it and its callbacks have ended. */
+    private void releaseIfSettled(StoredMessage stored) {
+        if (stored.progress().stage().isFinal() && stored.progress().pendingCallbacks() == 0) {
+            queue.fifoQueues().release(stored.message());
+            queue.retention().retireIfUnused(stored);
+        }
+    }
+
+    StoredMessage logged(StoredMessage stored, Event.State state) {
+        return logged(stored, state, Optional.empty());
+    }
+
+    /** Adds an event to the log. The caller saves the result. */
+    StoredMessage logged(StoredMessage stored, Event.State state, Optional<Answer> answer) {
+        boolean isOfAttempt = state == Event.State.ACTIVE || state == Event.State.ERROR || state == Event.State.RETRY;
+        if (isOfAttempt && queue.isFull()) {
+            // Retries cannot be refused, and their events would grow a full database many times over.
+            return stored;
+        }
+        Progress progress = stored.progress();
+        long nextMillis = state == Event.State.CREATED || state == Event.State.RETRY ? progress.dueMillis() : 0;
+        long number = queue.nextNumber();
+        Key key = Key.of(number);
+        tables.put(
+                QueueTables.EVENTS,
+                key,
+                new Event(
+                        stored.message().number(),
+                        progress.history().lastEvent(),
+                        queue.nowMillis(),
+                        state,
+                        nextMillis,
+                        answer));
+        long bytes = progress.history().bytes() + Retention.ROW_BYTES + tables.sizeOf(QueueTables.EVENTS, key);
+        return stored.with(progress.withHistory(new Progress.History(number, bytes)));
+    }
+}

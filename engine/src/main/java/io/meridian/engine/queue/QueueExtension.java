@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+
+/** A feature that builds on messages, such as schedules and workflows. Its methods run within an operation. */
+public interface QueueExtension {
+    /** Handles an alarm if its kind is this feature's. The alarm has been removed. */
+    default void onAlarm(QueueState queue, Timers.Alarm alarm) {}
+
+    /** May correct the dispatcher's verdict on an attempt, and records what it needs of it. */
+    default Attempt review(QueueState queue, StoredMessage message, Attempt attempt) {
+        return attempt;
+    }
+
+    /** Reacts to a message's end, after it has been saved. */
+    default void onFinished(QueueState queue, StoredMessage message, Answer last) {}
+
+    /** May change what is sent for a message. Runs within a query. */
+    default Delivery prepare(QueueState queue, Delivery delivery) {
+        return delivery;
+    }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.EntryContext;
+import io.meridian.engine.Errors;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.model.DueTick;
+import io.meridian.engine.queue.model.QueueLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** One database's queue, for the duration of one operation. */
+public final class QueueState {
+    private final HiddenKeyspace keys;
+    private final List<QueueExtension> extensions;
+    private final Tables tables;
+    private final long nowMillis;
+    private final Totals totals;
+    private final Timers timers;
+    private final List<DueTick> dueTicks = new ArrayList<>();
+
+    public QueueState(HiddenKeyspace keys, List<QueueExtension> extensions) {
+        this.keys = keys;
+        this.extensions = extensions;
+        this.tables = new Tables(keys);
+        this.nowMillis = keys.nowMillis();
+        this.totals = new Totals(tables, nowMillis);
+        this.timers = new Timers(tables);
+    }
+
+    /**
+     * Runs a write completely or not at all.
+     *
+     * @param limits replace the stored ones
+     */
+    public <R> R apply(QueueOperation<R> operation, Optional<QueueLimits> limits) {
+        try {
+            limits.ifPresent(given -> totals.limits = given);
+            R result = operation.run(this);
+            boolean isClaimable = lanes().hasClaimable();
+            if (isClaimable != totals.isClaimable) {
+                totals.isClaimable = isClaimable;
+                timers.setClaimable(isClaimable);
+            }
+            retention().setAlarm();
+            totals.save();
+            return result;
+        } catch (RuntimeException failed) {
+            tables.rollBack();
+            throw failed;
+        }
+    }
+
+    public long nowMillis() {
+        return nowMillis;
+    }
+
+    public Tables tables() {
+        return tables;
+    }
+
+    public Totals totals() {
+        return totals;
+    }
+
+    public QueueLimits limits() {
+        return totals.limits;
+    }
+
+    public Timers timers() {
+        return timers;
+    }
+
+    public Publisher publisher() {
+        return new Publisher(this);
+    }
+
+    public Messages messages() {
+        return new Messages(this);
+    }
+
+    public FifoQueues fifoQueues() {
+        return new FifoQueues(this);
+    }
+
+    public Lanes lanes() {
+        return new Lanes(this);
+    }
+
+    public DeadLetters deadLetters() {
+        return new DeadLetters(this);
+    }
+
+    Retention retention() {
+        return new Retention(this);
+    }
+
+    List<QueueExtension> extensions() {
+        return extensions;
+    }
+
+    /** The ticks that the running {@link Sync} hands to the dispatcher. */
+    public List<DueTick> dueTicks() {
+        return dueTicks;
+    }
+
+    /** A number that is higher than all earlier ones of this database. */
+    public long nextNumber() {
+        return ++totals.lastNumber;
+    }
+
+    /** An unpredictable value for an id with this number. It is not fit for a secret. */
+    public long nonceOf(long number) {
+        return EntryContext.mix(keys.seed() + number);
+    }
+
+    public boolean isFull() {
+        return keys.isFull();
+    }
+
+    /** See {@link HiddenKeyspace#isOverdrawn}. */
+    public boolean isOverdrawn() {
+        return keys.isOverdrawn();
+    }
+
+    /** Refuses new work in a full database. */
+    public void requireMemory() {
+        if (keys.isFull()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** See {@link HiddenKeyspace#reserve}. */
+    public void reserve(long bytes) {
+        keys.reserve(bytes);
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Origin;
+import io.meridian.engine.queue.model.Target;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the messages that tell a callback about an attempt. */
+public final class Reports {
+    private static final Header JSON = new Header("Content-Type", "application/json");
+
+    private Reports() {}
+
+    /** Writes a report, and leaves its object open for further fields. */
+    public static JsonWriter begin(StoredMessage source, Answer answer, Bytes sourceBody) {
+        Message message = source.message();
+        Target target = source.spec().target();
+        Origin origin = source.spec().origin();
+        return new JsonWriter()
+                .open('{')
+                .field("status", answer.status())
+                .field("header", answer.headers())
+                .name("body")
+                .base64(answer.status() == 0 ? Bytes.of(answer.error()) : answer.body())
+                .field("retried", source.progress().retried())
+                .field("maxRetries", target.retries())
+                .field("sourceMessageId", message.id())
+                .field("url", target.url())
+                .field("method", target.method())
+                .field("sourceHeader", target.headers())
+                .name("sourceBody")
+                .base64(sourceBody)
+                .field("notBefore", message.notBeforeMillis())
+                .field("createdAt", message.createdMillis())
+                .field("callerIP", origin.callerIp())
+                .field("topicName", origin.group())
+                .field("endpointName", origin.endpoint())
+                .field("scheduleId", origin.schedule());
+    }
+
+    /** The message that carries a report. The report quotes its source, so it is redacted if any of that is. */
+    public static MessageSpec messageFor(Callback callback, MessageSpec source, Bytes report) {
+        List<Header> headers = new ArrayList<>(callback.target().headers());
+        if (Header.find(headers, JSON.name()).isEmpty()) {
+            headers.add(JSON);
+        }
+        return MessageSpec.of(callback.target().withHeaders(headers), report)
+                .withOrigin(Origin.ofCaller(source.origin().callerIp()))
+                .withRedacted(source.redacted().isEmpty() ? List.of() : List.of("body", "header"));
+    }
+}

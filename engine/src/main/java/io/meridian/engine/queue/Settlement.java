@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.Event;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.Progress.Stage;
+import java.util.Optional;
+
+/** Applies the result of an attempt: the retry, the dead letter and the callbacks, all in one step. */
+final class Settlement {
+    private final QueueState queue;
+    private final Messages messages;
+
+    Settlement(QueueState queue) {
+        this.queue = queue;
+        this.messages = queue.messages();
+    }
+
+    /** Does nothing if the claim has ended, so a result may be reported any number of times. */
+    void settle(Attempt reported) {
+        StoredMessage stored = messages.claimed(reported.claim()).orElse(null);
+        if (stored == null) {
+            return;
+        }
+        Progress progress = stored.progress();
+        queue.tables()
+                .remove(
+                        QueueTables.CLAIMS,
+                        Key.of(progress.holder()).then(stored.message().number()));
+        queue.lanes().end(stored.spec());
+        if (progress.isCancelRequested() && reported.verdict() != Attempt.Verdict.DELIVERED) {
+            messages.finish(stored, Stage.CANCELED, reported.answer());
+        } else if (reported.verdict() == Attempt.Verdict.RETURNED) {
+            messages.schedule(stored.with(progress.withDue(queue.nowMillis() + reported.retryDelayMillis())));
+        } else {
+            Attempt attempt = reported;
+            for (QueueExtension extension : queue.extensions()) {
+                attempt = extension.review(queue, stored, attempt);
+            }
+            conclude(stored, attempt);
+        }
+    }
+
+    private void conclude(StoredMessage attempted, Attempt attempt) {
+        Answer answer = attempt.answer();
+        StoredMessage stored = notify(attempted, attempted.spec().callback(), answer, "");
+        if (attempt.verdict() == Attempt.Verdict.DELIVERED) {
+            messages.finish(stored, Stage.DELIVERED, answer);
+            return;
+        }
+        stored = messages.logged(stored, Event.State.ERROR, Optional.of(answer.excerpt()));
+        Progress progress = stored.progress();
+        if (attempt.verdict() == Attempt.Verdict.RETRYABLE
+                && progress.retried() < stored.spec().target().retries()) {
+            Progress next = progress.withAttempts(
+                    queue.nowMillis() + attempt.retryDelayMillis(), progress.retried() + 1, progress.interruptions());
+            messages.schedule(messages.logged(stored.with(next), Event.State.RETRY));
+            return;
+        }
+        if (stored.spec().workflow().isEmpty()) {
+            DeadLetter letter = queue.deadLetters().add(stored.message(), answer);
+            stored = notify(
+                    stored.with(progress.withDeadMillis(letter.millis())),
+                    stored.spec().failureCallback(),
+                    answer,
+                    letter.id());
+        }
+        messages.finish(stored, Stage.FAILED, answer);
+    }
+
+    /** Publishes a report to a callback, if there is one. The caller saves the result. */
+    private StoredMessage notify(
+            StoredMessage source, Optional<Callback> callback, Answer answer, String deadLetterId) {
+        if (callback.isEmpty() || source.spec().workflow().isPresent()) {
+            return source;
+        }
+        Bytes report = Reports.begin(source, answer, source.spec().body())
+                .field("dlqId", deadLetterId)
+                .close('}')
+                .toBytes();
+        boolean holdsPlace = !source.spec().queue().isEmpty();
+        messages.add(
+                Reports.messageFor(callback.get(), source.spec(), report),
+                queue.nowMillis() + callback.get().delayMillis(),
+                holdsPlace ? source.message().number() : 0);
+        return holdsPlace ? source.with(source.progress().plusCallbacks(1)) : source;
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.QueueLimits;
+import java.util.concurrent.TimeUnit;
+
+/** The counters and settings of a queue. They are read once per operation, and written once if they have changed. */
+public final class Totals {
+    private static final int DAYS_KEPT = 93;
+
+    private final Tables tables;
+    private final Stored before;
+    private final long day;
+    private DailyCounts counted = DailyCounts.ZERO;
+
+    long lastNumber;
+    long unfinished;
+    int active;
+    long deadLetters;
+    long logBytes;
+    long retentionAlarmMillis;
+    boolean isClaimable;
+    boolean isPaused;
+    QueueLimits limits;
+
+    /**
+     * The stored form.
+     *
+     * @param lastNumber one sequence numbers messages, events, tickets and turns
+     * @param unfinished includes the active messages
+     * @param logBytes the size of the messages that are kept only for the log
+     * @param isClaimable whether a message can be sent now
+     */
+    public record Stored(
+            long lastNumber,
+            long unfinished,
+            int active,
+            long deadLetters,
+            long logBytes,
+            long retentionAlarmMillis,
+            boolean isClaimable,
+            boolean isPaused,
+            QueueLimits limits) {}
+
+    Totals(Tables tables, long nowMillis) {
+        this.tables = tables;
+        this.day = TimeUnit.MILLISECONDS.toDays(nowMillis);
+        this.before = tables.find(QueueTables.TOTALS, Key.ROOT)
+                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL));
+        this.lastNumber = before.lastNumber;
+        this.unfinished = before.unfinished;
+        this.active = before.active;
+        this.deadLetters = before.deadLetters;
+        this.logBytes = before.logBytes;
+        this.retentionAlarmMillis = before.retentionAlarmMillis;
+        this.isClaimable = before.isClaimable;
+        this.isPaused = before.isPaused;
+        this.limits = before.limits;
+    }
+
+    public Stored current() {
+        return new Stored(
+                lastNumber,
+                unfinished,
+                active,
+                deadLetters,
+                logBytes,
+                retentionAlarmMillis,
+                isClaimable,
+                isPaused,
+                limits);
+    }
+
+    /** Pauses or resumes all deliveries. */
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
+    void count(DailyCounts more) {
+        counted = counted.plus(more);
+    }
+
+    public DailyCounts today() {
+        return tables.find(QueueTables.DAYS, Key.of(day))
+                .orElse(DailyCounts.ZERO)
+                .plus(counted);
+    }
+
+    void save() {
+        Stored now = current();
+        if (!now.equals(before)) {
+            tables.put(QueueTables.TOTALS, Key.ROOT, now);
+        }
+        if (counted.equals(DailyCounts.ZERO)) {
+            return;
+        }
+        DailyCounts today = today();
+        tables.put(QueueTables.DAYS, Key.of(day), today);
+        if (today.equals(counted)) {
+            tables.ascending(QueueTables.DAYS, Key.ROOT, Key.of(Math.max(0, day - DAYS_KEPT)))
+                    .forEach(old -> tables.remove(QueueTables.DAYS, old.key()));
+        }
+    }
+}

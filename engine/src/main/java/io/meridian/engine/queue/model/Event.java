@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.model;
+
+import java.util.Optional;
+
+/**
+ * One line of the message log.
+ *
+ * @param previous the number of the message's previous event
+ * @param nextDeliveryMillis set for CREATED and RETRY
+ * @param answer an excerpt for ERROR, and the status for DELIVERED
+ */
+public record Event(
+        long message, long previous, long millis, State state, long nextDeliveryMillis, Optional<Answer> answer) {
+    /** The names are those of QStash. */
+    public enum State {
+        CREATED,
+        ACTIVE,
+        DELIVERED,
+        ERROR,
+        RETRY,
+        FAILED,
+        CANCEL_REQUESTED,
+        CANCELED
+    }
+}

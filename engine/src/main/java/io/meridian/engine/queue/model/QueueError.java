@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.model;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The ways in which the queue refuses an operation. Each is the code of an error reply; nothing was changed. */
+public enum QueueError {
+    INVALID,
+    NOTFOUND,
+    /** A quota or another precondition does not allow it. */
+    PRECONDITION,
+    /** The day's quota of messages is used up. */
+    THROTTLED;
+
+    public CommandException because(String reason) {
+        return new CommandException(name() + " " + reason.replace('\r', ' ').replace('\n', ' '));
+    }
+
+    public static Optional<QueueError> of(Reply.Failure failure) {
+        return Arrays.stream(values())
+                .filter(error -> error.name().equals(failure.code()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.model;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The quotas of one database's queue. Each write carries those of the node that sent it, and the database keeps the
+ * latest, so that all replicas apply the same.
+ *
+ * @param parallelism how many requests may be unanswered
+ * @param hostParallelism how many of them may go to one host, unless a flow-control key sets a parallelism
+ * @param messagesPerDay 0 for no limit
+ * @param logBytes the size of the finished messages and their events, beyond which the oldest are removed
+ */
+public record QueueLimits(
+        int messageBytes,
+        long delayMillis,
+        long timeoutMillis,
+        int retries,
+        int parallelism,
+        int hostParallelism,
+        int schedules,
+        int queues,
+        int urlGroups,
+        int endpoints,
+        long messagesPerDay,
+        long logBytes,
+        long logMillis,
+        long deadLetterMillis) {
+    /** The limits of a database that has stored none yet. Changing them needs a feature level. */
+    public static final QueueLimits INITIAL = new QueueLimits(
+            10 << 20,
+            TimeUnit.DAYS.toMillis(366),
+            TimeUnit.HOURS.toMillis(2),
+            100,
+            200,
+            100,
+            1_000,
+            100,
+            100,
+            100,
+            0,
+            32 << 20,
+            TimeUnit.DAYS.toMillis(7),
+            TimeUnit.DAYS.toMillis(7));
+}

@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.model;
+
+/** The result of publishing to one URL. A duplicate has the id of the first message. */
+public record Receipt(String messageId, String url, boolean isDuplicate) {}

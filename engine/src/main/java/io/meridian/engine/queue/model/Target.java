@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.model;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Where and how a request is sent.
+ *
+ * @param url a valid HTTP URL or, in a {@link Publication}, the name of a URL group
+ * @param headers those to forward, without their prefix, and Content-Type
+ * @param timeoutMillis of one attempt; 0 for the database's limit
+ * @param retries the attempts after the first
+ * @param retryDelay a valid expression; empty for the default back-off
+ */
+public record Target(
+        String url, String method, List<Header> headers, long timeoutMillis, int retries, String retryDelay) {
+    public static final int DEFAULT_RETRIES = 3;
+
+    /** A POST with the default options. */
+    public static Target of(String url) {
+        return new Target(url, "POST", List.of(), 0, DEFAULT_RETRIES, "");
+    }
+
+    public boolean namesGroup() {
+        return !url.contains("://");
+    }
+
+    /** The host and port, as they are written in the URL. */
+    public String authority() {
+        int start = url.indexOf("://") + "://".length();
+        int end = start;
+        while (end < url.length() && "/?#".indexOf(url.charAt(end)) < 0) {
+            end++;
+        }
+        return url.substring(start, end).toLowerCase(Locale.ROOT);
+    }
+
+    public Target withUrl(String other) {
+        return new Target(other, method, headers, timeoutMillis, retries, retryDelay);
+    }
+
+    public Target withHeaders(List<Header> others) {
+        return new Target(url, method, others, timeoutMillis, retries, retryDelay);
+    }
+
+    public Target withRetries(int count, String delay) {
+        return new Target(url, method, headers, timeoutMillis, count, delay);
+    }
+}

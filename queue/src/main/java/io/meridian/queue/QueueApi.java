@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue;
+
+import io.meridian.queue.api.QueueEndpoint;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** All endpoints of the QStash API. */
+public final class QueueApi {
+    private QueueApi() {}
+
+    /** The first endpoint that matches a request handles it. */
+    public static List<QueueEndpoint> endpoints() {
+        return Stream.<List<QueueEndpoint>>of(
+                        // Publishing and signing keys.
+                        List.of(),
+                        // Workflows.
+                        List.of(),
+                        // Messages, dead letters and the log.
+                        List.of(),
+                        // FIFO queues, flow control, URL groups and schedules.
+                        List.of(),
+                        // Administration.
+                        List.of())
+                .flatMap(List::stream)
+                .toList();
+    }
+}

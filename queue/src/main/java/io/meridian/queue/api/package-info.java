@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What all endpoints of the queue share: their declaration, the call, and errors.
+ *
+ * <p>Start reading at {@link io.meridian.queue.api.QueueEndpoint}.
+ */
+@NullMarked
+package io.meridian.queue.api;
+
+import org.jspecify.annotations.NullMarked;

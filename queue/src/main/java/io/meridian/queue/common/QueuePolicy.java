@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.common;
+
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.SigningKeys;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the operator has set for one database's queue.
+ *
+ * @param allowedDestinations the rules that open addresses which are not public
+ * @param configuredKeys the first signing keys, if they must not be random
+ * @param signsStandardWebhooks whether deliveries also have the signature of Standard Webhooks
+ */
+public record QueuePolicy(
+        QueueLimits limits,
+        List<String> allowedDestinations,
+        Optional<SigningKeys> configuredKeys,
+        boolean signsStandardWebhooks) {
+    public static final QueuePolicy DEFAULT = new QueuePolicy(QueueLimits.INITIAL, List.of(), Optional.empty(), false);
+
+    /** The keys for a database that has none yet. */
+    public SigningKeys initialKeys() {
+        return configuredKeys.orElseGet(() -> new SigningKeys(RandomKeys.next(), RandomKeys.next()));
+    }
+}
