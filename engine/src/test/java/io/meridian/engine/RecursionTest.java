@@ -63,6 +63,7 @@ class RecursionTest {
             entry("Selection", PATH),
             entry("PatternParser", PATTERN),
             entry("TextPattern", PATTERN),
+            entry("RetryDelay", "RetryDelay.DEPTH_MAX"),
             entry("Executor", TRANSACTION),
             entry("ReadExecution", TRANSACTION),
             entry("Transaction", TRANSACTION),

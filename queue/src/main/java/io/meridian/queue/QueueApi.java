@@ -2,6 +2,8 @@
 package io.meridian.queue;
 
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.publish.KeyEndpoints;
+import io.meridian.queue.publish.PublishEndpoints;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +15,8 @@ public final class QueueApi {
     public static List<QueueEndpoint> endpoints() {
         return Stream.<List<QueueEndpoint>>of(
                         // Publishing and signing keys.
-                        List.of(),
+                        PublishEndpoints.ALL,
+                        KeyEndpoints.ALL,
                         // Workflows.
                         List.of(),
                         // Messages, dead letters and the log.

@@ -76,8 +76,8 @@ final class ArchitectureTest {
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 
-            queue.common queue.api
-            queue
+            queue.common queue.api queue.json queue.options
+            queue.publish queue
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -9,6 +10,7 @@ import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Receipt;
+import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.UrlGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,9 @@ import java.util.Optional;
 
 /** Accepts new messages: checks the quotas, expands URL groups and drops duplicates. */
 public final class Publisher {
+    /** How much one operation may copy for URL groups. The other databases of the Raft group wait meanwhile. */
+    public static final long FAN_OUT_BYTES_MAX = 64 << 20;
+
     private static final long EXPIRY_STEP_MILLIS = 10_000;
 
     /** An upper bound on what a message's rows take besides its specification. */
@@ -37,17 +42,10 @@ public final class Publisher {
             return List.of(publishOnce(publication, ""));
         }
         String name = spec.target().url();
-        UrlGroup group = queue.tables()
-                .find(QueueTables.URL_GROUPS, Key.of(name))
-                .orElseThrow(() -> QueueError.NOTFOUND.because("URL group " + name + " not found"));
-        long copyBytes = QueueTables.MESSAGES
-                        .codec()
-                        .encode(new Message(0, 0, 0, 0, 0, spec))
-                        .length()
-                + OVERHEAD_BYTES;
-        queue.reserve(group.endpoints().stream()
-                .mapToLong(endpoint -> copyBytes + endpoint.url().length())
-                .sum());
+        UrlGroup group = groupOf(name);
+        long copiedBytes = bytesOfCopies(spec, group);
+        requireAtMost("maxFanOutSize", copiedBytes, FAN_OUT_BYTES_MAX);
+        queue.reserve(copiedBytes);
         List<Receipt> receipts = new ArrayList<>();
         for (UrlGroup.Endpoint endpoint : group.endpoints()) {
             Origin origin = new Origin(
@@ -62,17 +60,34 @@ public final class Publisher {
         return receipts;
     }
 
-    /** @param scope separates the deduplication ids of a group's endpoints */
-    private Receipt publishOnce(Publication publication, String scope) {
-        String url = publication.spec().target().url();
-        // A URL has no space, so the scope is unambiguous.
+    /** A URL group; throws if there is none. */
+    public UrlGroup groupOf(String name) {
+        return queue.tables()
+                .find(QueueTables.URL_GROUPS, Key.of(name))
+                .orElseThrow(() -> QueueError.NOTFOUND.because("URL group " + name + " not found"));
+    }
+
+    /** An upper bound on the memory that the copies of a message take, one for each endpoint of a group. */
+    public static long bytesOfCopies(MessageSpec spec, UrlGroup group) {
+        Message withoutBody = new Message(0, 0, 0, 0, 0, spec.withBody(Bytes.EMPTY));
+        long copyBytes = OVERHEAD_BYTES
+                + QueueTables.MESSAGES.codec().encode(withoutBody).length()
+                + spec.body().length();
+        return group.endpoints().stream()
+                .mapToLong(endpoint -> copyBytes + endpoint.url().length())
+                .sum();
+    }
+
+    /** @param endpointUrl empty unless the publication is to a group, whose endpoints each have their own ids */
+    private Receipt publishOnce(Publication publication, String endpointUrl) {
+        // A URL has no space, so the key is unambiguous.
         String id = publication
                 .deduplication()
-                .map(given -> scope + " " + given.id())
+                .map(given -> endpointUrl + " " + given.id())
                 .orElse("");
         Optional<Seen> seen = id.isEmpty() ? Optional.empty() : queue.tables().find(QueueTables.SEEN, Key.of(id));
         if (seen.isPresent() && queue.nowMillis() < seen.get().untilMillis) {
-            return new Receipt(seen.get().messageId, url, true);
+            return new Receipt(seen.get().messageId, endpointUrl, true);
         }
         long dueMillis = publication.dueMillis(queue.nowMillis());
         checkQuotas(publication.spec(), dueMillis);
@@ -89,7 +104,7 @@ public final class Publisher {
                             seen.map(Publisher::expiryOf).orElse(0L),
                             expiryOf(first));
         }
-        return new Receipt(messageId, url, false);
+        return new Receipt(messageId, endpointUrl, false);
     }
 
     private static long expiryOf(Seen seen) {
@@ -104,14 +119,18 @@ public final class Publisher {
     public void checkQuotas(MessageSpec spec, long dueMillis) {
         QueueLimits limits = queue.limits();
         requireAtMost("maxMessageSize", spec.body().length(), limits.messageBytes());
-        requireAtMost("maxRetries", spec.target().retries(), limits.retries());
-        requireAtMost(
-                "maxDelay",
-                Math.ceilDiv(dueMillis - queue.nowMillis(), 1_000),
-                Math.ceilDiv(limits.delayMillis(), 1_000));
+        checkQuotas(spec.target(), dueMillis - queue.nowMillis());
+        spec.callback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
+        spec.failureCallback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
         if (limits.messagesPerDay() > 0 && queue.totals().today().published() >= limits.messagesPerDay()) {
             throw QueueError.THROTTLED.because("daily quota of " + limits.messagesPerDay() + " messages exceeded");
         }
+    }
+
+    private void checkQuotas(Target target, long delayMillis) {
+        QueueLimits limits = queue.limits();
+        requireAtMost("maxRetries", target.retries(), limits.retries());
+        requireAtMost("maxDelay", Math.ceilDiv(delayMillis, 1_000), Math.ceilDiv(limits.delayMillis(), 1_000));
     }
 
     /** Throws QStash's error for a quota. */

@@ -29,7 +29,7 @@ public final class QueueOperations {
 
     static final List<Class<?>> ALL = Stream.<List<Class<?>>>of(
                     // Publishing and delivery.
-                    List.of(Publish.class, Sync.class),
+                    List.of(Publish.class, ReadGroupDefaults.class, Sync.class),
                     operationsIn(SigningKeyOperations.class),
                     // Messages, dead letters and the log.
                     List.of(),

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.model;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A request to publish a message to a URL, or to each endpoint of a URL group.
@@ -11,7 +12,20 @@ import java.util.Optional;
 public record Publication(
         MessageSpec spec, long delayMillis, long notBeforeMillis, Optional<Deduplication> deduplication) {
     /** Within the window after the first publication with an id, others with that id store nothing. */
-    public record Deduplication(String id, long windowMillis) {}
+    public record Deduplication(String id, long windowMillis) {
+        public static final long DEFAULT_WINDOW_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+        private static final long WINDOW_MILLIS_MAX = TimeUnit.DAYS.toMillis(90);
+
+        /** Parses the length of a window, or throws {@link QueueError#INVALID}. */
+        public static long windowOf(String what, String text) {
+            long millis = Durations.millisOf(what, text);
+            if (millis == 0 || millis > WINDOW_MILLIS_MAX) {
+                throw QueueError.INVALID.because("invalid " + what + ": it must be from 1ms to 90d");
+            }
+            return millis;
+        }
+    }
 
     /** A publication that is due at once. */
     public static Publication of(MessageSpec spec) {

@@ -17,13 +17,24 @@ public record Target(
         String url, String method, List<Header> headers, long timeoutMillis, int retries, String retryDelay) {
     public static final int DEFAULT_RETRIES = 3;
 
+    private static final List<String> METHODS = List.of("GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS");
+
     /** A POST with the default options. */
     public static Target of(String url) {
         return new Target(url, "POST", List.of(), 0, DEFAULT_RETRIES, "");
     }
 
+    /** Parses a method in any case, or throws {@link QueueError#INVALID}. */
+    public static String methodOf(String text) {
+        String method = text.toUpperCase(Locale.ROOT);
+        if (!METHODS.contains(method)) {
+            throw QueueError.INVALID.because("invalid method: expected one of " + String.join(", ", METHODS));
+        }
+        return method;
+    }
+
     public boolean namesGroup() {
-        return !url.contains("://");
+        return !DestinationUrl.isUrl(url);
     }
 
     /** The host and port, as they are written in the URL. */

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.options;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.Durations;
+import io.meridian.engine.queue.model.FlowControl;
+import io.meridian.engine.queue.model.ForwardedHeaders;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Names;
+import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.model.RetryDelay;
+import io.meridian.engine.queue.model.Target;
+import io.meridian.http.Request;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.json.Redaction;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The headers that say how a message is delivered. Names have any case, an empty value counts as not given, and unknown
+ * options are ignored. An invalid option causes {@link QueueError#INVALID}.
+ */
+public final class MessageOptions {
+    static final String PREFIX = "Upstash-";
+
+    private static final String CALLBACK = "Upstash-Callback";
+    private static final String FAILURE_CALLBACK = "Upstash-Failure-Callback";
+    private static final String CONTENT_TYPE = "Content-Type";
+
+    /** Enough for a message and both of its callbacks to forward as many headers as they may. */
+    private static final int HEADERS_MAX = 4 * ForwardedHeaders.COUNT_MAX;
+
+    private static final Pattern REDACTED_HEADER = Pattern.compile("(?i)headers?(?:\\[(.*)])?");
+
+    private final List<Header> headers;
+
+    private MessageOptions(List<Header> headers) {
+        if (headers.size() > HEADERS_MAX) {
+            throw QueueError.INVALID.because("a request can have at most " + HEADERS_MAX + " headers and options");
+        }
+        this.headers = List.copyOf(headers);
+    }
+
+    public static MessageOptions of(List<Header> headers) {
+        return new MessageOptions(headers);
+    }
+
+    /** The headers of a request, and the options in its query that no header overrides. */
+    public static MessageOptions of(Request request) {
+        List<Header> headers = new ArrayList<>();
+        request.headers().forEach(line -> headers.add(new Header(line.getKey(), line.getValue())));
+        return of(headers).withDefaults(QueryOptions.of(request.rawQuery()).options());
+    }
+
+    /** Throws unless these headers are valid as the default options of a URL group. */
+    public static void checkDefaults(QueueCall call, List<Header> defaults) {
+        MessageSpec blank = MessageSpec.of(Target.of(""), Bytes.EMPTY);
+        var _ = of(ForwardedHeaders.check(defaults)).applyTo(call, blank);
+    }
+
+    /** Adds the headers whose names are not given yet. */
+    public MessageOptions withDefaults(List<Header> defaults) {
+        return defaults.isEmpty() ? this : of(merged(of(defaults).headers, headers));
+    }
+
+    /** All headers, including those that are not options. */
+    public List<Header> headers() {
+        return headers;
+    }
+
+    /** The text of a header. */
+    public Optional<String> find(String name) {
+        return Header.find(headers, name).filter(value -> !value.isEmpty()).map(ForwardedHeaders::textOf);
+    }
+
+    /** Reads a boolean option, which is false by default. */
+    public boolean isTrue(String name) {
+        String value = find(name).orElse("false");
+        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw QueueError.INVALID.because("invalid " + name + ": expected true or false");
+        }
+        return value.equalsIgnoreCase("true");
+    }
+
+    /**
+     * Applies the options to a message. Whatever they do not mention stays as it is, and redacted fields stay redacted.
+     * The request's own Content-Type is not an option.
+     */
+    public Publication applyTo(QueueCall call, MessageSpec base) {
+        Target target = targetOf(PREFIX, base.target());
+        MessageSpec spec = base.withTarget(target)
+                .withFlowControl(flowControlOf(base.flowControl()))
+                .withCallbacks(
+                        callbackOf(call, CALLBACK, base.callback(), target),
+                        callbackOf(call, FAILURE_CALLBACK, base.failureCallback(), target))
+                .withLabels(labelsOr(base.labels()))
+                .withRedacted(redactedWith(base.redacted()));
+        return new Publication(
+                spec,
+                duration("Upstash-Delay").orElse(0L),
+                find("Upstash-Not-Before")
+                        .map(seconds -> Durations.unixMillisOf("Upstash-Not-Before", seconds))
+                        .orElse(0L),
+                deduplicationOf(spec));
+    }
+
+    /** The headers that a new message takes over without a prefix. */
+    List<Header> passedOn() {
+        boolean passesAll = isTrue("Upstash-Header-Forward");
+        return headers.stream()
+                .filter(header -> header.name().equalsIgnoreCase(CONTENT_TYPE) || (passesAll && mayPassOn(header)))
+                .toList();
+    }
+
+    /** A browser adds the cookies of this host, and a proxy may copy the query with its token into a header. */
+    private static boolean mayPassOn(Header header) {
+        return !hasPrefix(header.name(), PREFIX)
+                && !header.name().equalsIgnoreCase("Authorization")
+                && !header.name().equalsIgnoreCase("Cookie")
+                && !header.value().contains(QueryOptions.TOKEN);
+    }
+
+    private Target targetOf(String prefix, Target base) {
+        String forward = prefix + "Forward-";
+        List<Header> given = headers.stream()
+                .filter(header -> hasPrefix(header.name(), forward))
+                .map(header -> new Header(header.name().substring(forward.length()), header.value()))
+                .toList();
+        List<Header> forwarded = merged(base.headers(), given).stream()
+                .filter(header -> !ForwardedHeaders.isTransport(header.name()))
+                .toList();
+        Optional<String> retryDelay = find(prefix + "Retry-Delay");
+        retryDelay.ifPresent(RetryDelay::parse);
+        return new Target(
+                base.url(),
+                find(prefix + "Method").map(Target::methodOf).orElse(base.method()),
+                ForwardedHeaders.check(forwarded),
+                find(prefix + "Timeout")
+                        .map(timeout -> Durations.millisOrSecondsOf(prefix + "Timeout", timeout))
+                        .orElse(base.timeoutMillis()),
+                find(prefix + "Retries")
+                        .map(retries -> Names.countOf(prefix + "Retries", retries))
+                        .orElse(base.retries()),
+                retryDelay.orElse(base.retryDelay()));
+    }
+
+    /** A new URL starts from the defaults, so that it does not receive the headers that were meant for the old one. */
+    private Optional<Callback> callbackOf(QueueCall call, String name, Optional<Callback> base, Target message) {
+        return find(name)
+                .map(url -> Destinations.require(call, name + " url", url))
+                .map(url -> base.filter(old -> old.target().url().equals(url))
+                        .orElseGet(() -> new Callback(Target.of(url).withRetries(message.retries(), ""), 0)))
+                .or(() -> base)
+                .map(callback -> new Callback(
+                        targetOf(name + "-", callback.target()),
+                        duration(name + "-Delay").orElse(callback.delayMillis())));
+    }
+
+    private Optional<FlowControl> flowControlOf(Optional<FlowControl> base) {
+        Optional<String> key = find("Upstash-Flow-Control-Key");
+        Optional<String> value = find("Upstash-Flow-Control-Value");
+        if (key.isEmpty() && value.isEmpty()) {
+            return base;
+        }
+        if (key.isEmpty() || value.isEmpty()) {
+            throw QueueError.INVALID.because(
+                    "Upstash-Flow-Control-Key and Upstash-Flow-Control-Value must be given together");
+        }
+        return Optional.of(FlowControl.parse(key.get(), value.get()));
+    }
+
+    private List<String> labelsOr(List<String> base) {
+        List<String> given = list("Upstash-Label");
+        return given.isEmpty() ? base : Names.labels(given);
+    }
+
+    private List<String> redactedWith(List<String> base) {
+        List<String> fields = Stream.concat(
+                        base.stream(), list("Upstash-Redact-Fields").stream().map(MessageOptions::redactedField))
+                .distinct()
+                .toList();
+        if (fields.size() > ForwardedHeaders.COUNT_MAX) {
+            throw QueueError.INVALID.because(
+                    "invalid Upstash-Redact-Fields: it has more than " + ForwardedHeaders.COUNT_MAX + " fields");
+        }
+        return fields;
+    }
+
+    private static String redactedField(String field) {
+        if (field.equalsIgnoreCase(Redaction.BODY)) {
+            return Redaction.BODY;
+        }
+        Matcher header = REDACTED_HEADER.matcher(field);
+        if (!header.matches() || (header.group(1) != null && !ForwardedHeaders.isValidName(header.group(1)))) {
+            throw QueueError.INVALID.because("invalid Upstash-Redact-Fields: expected body, header or header[Name]");
+        }
+        return header.group(1) == null ? Redaction.ALL_HEADERS : Redaction.ofHeader(header.group(1));
+    }
+
+    private Optional<Publication.Deduplication> deduplicationOf(MessageSpec spec) {
+        boolean isByContent = isTrue("Upstash-Content-Based-Deduplication");
+        long windowMillis = deduplicationWindowMillis();
+        return find("Upstash-Deduplication-Id")
+                .map(id -> Names.requireId("Upstash-Deduplication-Id", id))
+                .or(() -> isByContent ? Optional.of(DeduplicationIds.ofContent(spec)) : Optional.empty())
+                .map(id -> new Publication.Deduplication(id, windowMillis));
+    }
+
+    long deduplicationWindowMillis() {
+        String name = "Upstash-Deduplication-Window";
+        return find(name)
+                .map(window -> Publication.Deduplication.windowOf(name, window))
+                .orElse(Publication.Deduplication.DEFAULT_WINDOW_MILLIS);
+    }
+
+    private Optional<Long> duration(String name) {
+        return find(name).map(text -> Durations.millisOf(name, text));
+    }
+
+    /** The comma-separated elements of all lines with a name. */
+    private List<String> list(String name) {
+        List<Header> lines = headers.stream()
+                .filter(header -> header.name().equalsIgnoreCase(name))
+                .toList();
+        return ForwardedHeaders.check(lines).stream()
+                .flatMap(header -> Arrays.stream(header.value().split(",", -1)))
+                .map(String::trim)
+                .filter(element -> !element.isEmpty())
+                .toList();
+    }
+
+    /** The overrides, after those headers of the base that have other names. */
+    private static List<Header> merged(List<Header> base, List<Header> overrides) {
+        return Stream.concat(
+                        base.stream()
+                                .filter(header ->
+                                        Header.find(overrides, header.name()).isEmpty()),
+                        overrides.stream())
+                .toList();
+    }
+
+    static boolean hasPrefix(String name, String prefix) {
+        return name.regionMatches(true, 0, prefix, 0, prefix.length());
+    }
+}
