@@ -49,7 +49,7 @@ final class ArchitectureTest {
             engine.family.json engine.family.generic engine.family.dump engine.family.script engine.family.pubsub
             engine.family.acl engine.family.connection engine.family.cluster engine.family.server
             engine.family.catalog
-            engine.queue.model engine.queue
+            engine.queue.model engine.queue engine.queue.inspect
             engine.family.queue engine.family
 
             metadata
@@ -77,6 +77,7 @@ final class ArchitectureTest {
             control.move control.placement control.replay control.backup control.backup.database
 
             queue.common queue.api queue.json queue.options
+            queue.inspect
             queue.publish queue
 
             management.json management.identity management.audit management.api management.account management.plan

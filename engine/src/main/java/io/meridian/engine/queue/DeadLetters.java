@@ -52,6 +52,11 @@ public final class DeadLetters {
     }
 
     private static Key keyOf(DeadLetter letter) {
-        return Key.of(letter.millis()).then(letter.message());
+        return keyOf(letter.millis(), letter.message());
+    }
+
+    /** The key of a message's letter in {@link QueueTables#DEAD_LETTERS}. */
+    public static Key keyOf(long millis, long message) {
+        return Key.of(millis).then(message);
     }
 }

@@ -13,6 +13,7 @@ public final class Totals {
 
     private final Tables tables;
     private final Stored before;
+    private final long nowMillis;
     private final long day;
     private DailyCounts counted = DailyCounts.ZERO;
 
@@ -25,6 +26,8 @@ public final class Totals {
     boolean isClaimable;
     boolean isPaused;
     QueueLimits limits;
+    private long numberedMillis;
+    private long timeOrderedFrom;
 
     /**
      * The stored form.
@@ -33,6 +36,8 @@ public final class Totals {
      * @param unfinished includes the active messages
      * @param logBytes the size of the messages that are kept only for the log
      * @param isClaimable whether a message can be sent now
+     * @param numberedMillis when the last number was drawn
+     * @param timeOrderedFrom the first number since the clock last stepped back; from it on, numbers rise with time
      */
     public record Stored(
             long lastNumber,
@@ -43,13 +48,16 @@ public final class Totals {
             long retentionAlarmMillis,
             boolean isClaimable,
             boolean isPaused,
-            QueueLimits limits) {}
+            QueueLimits limits,
+            long numberedMillis,
+            long timeOrderedFrom) {}
 
     Totals(Tables tables, long nowMillis) {
         this.tables = tables;
+        this.nowMillis = nowMillis;
         this.day = TimeUnit.MILLISECONDS.toDays(nowMillis);
         this.before = tables.find(QueueTables.TOTALS, Key.ROOT)
-                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL));
+                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL, 0, 0));
         this.lastNumber = before.lastNumber;
         this.unfinished = before.unfinished;
         this.active = before.active;
@@ -59,6 +67,8 @@ public final class Totals {
         this.isClaimable = before.isClaimable;
         this.isPaused = before.isPaused;
         this.limits = before.limits;
+        this.numberedMillis = before.numberedMillis;
+        this.timeOrderedFrom = before.timeOrderedFrom;
     }
 
     public Stored current() {
@@ -71,7 +81,9 @@ public final class Totals {
                 retentionAlarmMillis,
                 isClaimable,
                 isPaused,
-                limits);
+                limits,
+                numberedMillis,
+                timeOrderedFrom);
     }
 
     /** Pauses or resumes all deliveries. */
@@ -90,6 +102,10 @@ public final class Totals {
     }
 
     void save() {
+        if (lastNumber != before.lastNumber) {
+            timeOrderedFrom = nowMillis < numberedMillis ? before.lastNumber + 1 : timeOrderedFrom;
+            numberedMillis = nowMillis;
+        }
         Stored now = current();
         if (!now.equals(before)) {
             tables.put(QueueTables.TOTALS, Key.ROOT, now);

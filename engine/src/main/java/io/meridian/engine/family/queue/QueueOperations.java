@@ -8,6 +8,9 @@ import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.inspect.MessageOperations;
+import io.meridian.engine.queue.inspect.ReadOverview;
+import io.meridian.engine.queue.inspect.Search;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -32,7 +35,8 @@ public final class QueueOperations {
                     List.of(Publish.class, ReadGroupDefaults.class, Sync.class),
                     operationsIn(SigningKeyOperations.class),
                     // Messages, dead letters and the log.
-                    List.of(),
+                    List.of(Search.class, ReadOverview.class),
+                    operationsIn(MessageOperations.class),
                     // FIFO queues, flow control, URL groups and schedules.
                     List.of(),
                     // Workflows.

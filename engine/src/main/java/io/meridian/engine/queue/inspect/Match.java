@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.inspect;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.StoredMessage;
+import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.Event;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import java.util.Optional;
+
+/**
+ * A message that was found, with the dead letter or the event through which it was found. It is not yet redacted.
+ *
+ * @param stored its body may be shortened
+ * @param bodyBytes the length of the whole body
+ */
+public record Match(StoredMessage stored, int bodyBytes, Optional<DeadLetter> letter, Optional<Event> event) {
+    static Match of(StoredMessage stored, Optional<DeadLetter> letter, Optional<Event> event) {
+        return new Match(stored, stored.spec().body().length(), letter, event);
+    }
+
+    public Message message() {
+        return stored.message();
+    }
+
+    public boolean isShortened() {
+        return stored.spec().body().length() < bodyBytes;
+    }
+
+    /**
+     * Cuts a longer body. A redacted one is dropped instead: it is shown as a hash, and the hashes of its prefixes
+     * would reveal it byte by byte.
+     */
+    Match shortenedTo(int bytesMax) {
+        if (bodyBytes <= bytesMax) {
+            return this;
+        }
+        Message whole = message();
+        MessageSpec spec = whole.spec();
+        Bytes kept =
+                spec.redacted().contains("body") ? Bytes.EMPTY : spec.body().slice(0, bytesMax);
+        Message cut = new Message(
+                whole.number(),
+                whole.nonce(),
+                whole.createdMillis(),
+                whole.notBeforeMillis(),
+                whole.parent(),
+                spec.withBody(kept));
+        return new Match(new StoredMessage(cut, stored.progress()), bodyBytes, letter, event);
+    }
+}

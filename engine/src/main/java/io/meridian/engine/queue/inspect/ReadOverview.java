@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.inspect;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.QueueTables;
+import io.meridian.engine.queue.Totals;
+import io.meridian.engine.queue.model.DailyCounts;
+import java.util.List;
+
+/** Reads a queue's counters. */
+public record ReadOverview() implements QueueOperation.Read<ReadOverview.Overview> {
+    /** The current totals, and the days on which something happened, oldest first. */
+    public record Overview(Totals.Stored totals, List<Day> days) {}
+
+    /** The counts of one day, in UTC. */
+    public record Day(long epochDay, DailyCounts counts) {}
+
+    @Override
+    public Overview run(QueueState queue) {
+        return new Overview(
+                queue.totals().current(),
+                queue.tables()
+                        .rows(QueueTables.DAYS, Key.ROOT)
+                        .map(row -> new Day(row.key().firstNumber(), row.value()))
+                        .toList());
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.inspect;
+
+import io.meridian.engine.queue.inspect.Cursor;
+import io.meridian.engine.queue.inspect.Filter;
+import io.meridian.engine.queue.inspect.Match;
+import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.inspect.Slice;
+import io.meridian.queue.api.QueueCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A page of a list, which may have taken many reads to find.
+ *
+ * @param rest empty on the last page
+ */
+record Page(List<Match> matches, Optional<Cursor> rest) {
+    /** A page takes no further match once it has this many bytes, so it exceeds them by at most one message. */
+    private static final long BYTES_MAX = 4 << 20;
+
+    /** After this many reads a page that has a match is returned, although it is not full. */
+    private static final int PATIENT_READS = 100;
+
+    /**
+     * Reads until the page is full and another match follows, or until the list ends. Clients take an empty page for
+     * the end, so a page is empty only there.
+     */
+    static Page read(QueueCall call, Filter filter, Cursor start, int count, int bodyBytesMax) {
+        List<Match> matches = new ArrayList<>();
+        long bytes = 0;
+        Cursor cursor = start;
+        for (int reads = 1; ; reads++) {
+            Slice slice = call.run(new Search(filter, cursor, count - matches.size(), BYTES_MAX - bytes, bodyBytesMax));
+            matches.addAll(slice.matches());
+            bytes += slice.bytes();
+            if (slice.rest().isEmpty() || slice.isFull() || (reads >= PATIENT_READS && !matches.isEmpty())) {
+                return new Page(matches, slice.rest());
+            }
+            cursor = slice.rest().get();
+        }
+    }
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The endpoints for messages, dead letters and the log, and the parsing of filters and cursors.
+ *
+ * <p>Start reading at {@link io.meridian.queue.inspect.Parameters}.
+ */
+@NullMarked
+package io.meridian.queue.inspect;
+
+import org.jspecify.annotations.NullMarked;
