@@ -50,6 +50,7 @@ final class ArchitectureTest {
             engine.family.acl engine.family.connection engine.family.cluster engine.family.server
             engine.family.catalog
             engine.queue.model engine.queue engine.queue.inspect
+            engine.queue.schedule engine.queue.manage
             engine.family.queue engine.family
 
             metadata
@@ -78,6 +79,7 @@ final class ArchitectureTest {
 
             queue.common queue.api queue.json queue.options
             queue.inspect
+            queue.schedule
             queue.publish queue
 
             management.json management.identity management.audit management.api management.account management.plan

@@ -106,9 +106,19 @@ public final class Tables {
 
     /** Undoes all changes of this command. */
     public void rollBack() {
-        for (Undo change : changes.reversed()) {
+        rollBackTo(0);
+    }
+
+    /** Marks the current state for {@link #rollBackTo}. */
+    public int savepoint() {
+        return changes.size();
+    }
+
+    /** Undoes the changes since a savepoint. */
+    public void rollBackTo(int savepoint) {
+        while (changes.size() > savepoint) {
+            Undo change = changes.removeLast();
             var _ = change.value == null ? keys.remove(change.key) : keys.put(change.key, change.value);
         }
-        changes.clear();
     }
 }

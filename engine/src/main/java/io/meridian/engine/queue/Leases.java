@@ -64,11 +64,6 @@ final class Leases {
     /** Claims the next ready message; empty if that turned out to have to wait. */
     Optional<Claim> claimNext() {
         StoredMessage stored = queue.lanes().next();
-        if (queue.fifoQueues().mustHoldBack(stored)) {
-            queue.lanes().remove(stored);
-            queue.fifoQueues().putBack(stored);
-            return Optional.empty();
-        }
         if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
             queue.lanes().remove(stored);
             queue.messages().schedule(stored.with(stored.progress().withDue(queue.nowMillis() + OVERDRAWN_MILLIS)));

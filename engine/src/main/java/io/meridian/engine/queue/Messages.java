@@ -82,7 +82,7 @@ public final class Messages {
         }
     }
 
-    private static Timers.Alarm alarmOf(StoredMessage stored) {
+    static Timers.Alarm alarmOf(StoredMessage stored) {
         return Timers.Alarm.of(Timers.Kind.MESSAGE, stored.message().number());
     }
 

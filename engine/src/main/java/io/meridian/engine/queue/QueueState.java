@@ -11,6 +11,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** One database's queue, for the duration of one operation. */
 public final class QueueState {
@@ -18,9 +19,9 @@ public final class QueueState {
     private final List<QueueExtension> extensions;
     private final Tables tables;
     private final long nowMillis;
-    private final Totals totals;
     private final Timers timers;
     private final List<DueTick> dueTicks = new ArrayList<>();
+    private Totals totals;
 
     public QueueState(HiddenKeyspace keys, List<QueueExtension> extensions) {
         this.keys = keys;
@@ -51,6 +52,20 @@ public final class QueueState {
         } catch (RuntimeException failed) {
             tables.rollBack();
             throw failed;
+        }
+    }
+
+    /** Runs a part of a write. If that is refused, only its own changes are undone, so that the caller can go on. */
+    public <R> R atomically(Supplier<R> part) {
+        totals.save();
+        totals = new Totals(tables, nowMillis);
+        int savepoint = tables.savepoint();
+        try {
+            return part.get();
+        } catch (CommandException refused) {
+            tables.rollBackTo(savepoint);
+            totals = new Totals(tables, nowMillis);
+            throw refused;
         }
     }
 

@@ -14,7 +14,7 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.engine.queue.model.UrlGroup;
 
-/** The tables of messages. Schedules have the tags from 20, and workflows those from 30 to 49. */
+/** The tables of messages. Schedules have the tags from 20 to 28, and workflows those from 30 to 49. */
 public final class QueueTables {
     /** By time, kind, number and name. */
     static final Table<Timers.Alarm> ALARMS = Table.of(Alarms.TAG, Timers.Alarm.class);
@@ -45,6 +45,8 @@ public final class QueueTables {
 
     /** The numbers of QUEUED messages, by queue and number. */
     static final Table<Long> FIFO_LINES = Table.of(9, Long.class);
+    /** The numbers of the messages that FIFO queues have admitted, by queue and number. */
+    static final Table<Long> FIFO_ADMITTED = Table.of(29, Long.class);
 
     /** By name. */
     public static final Table<Lane> LANES = Table.of(10, Lane.class);

@@ -45,6 +45,7 @@ final class Settlement {
             }
             conclude(stored, attempt);
         }
+        queue.fifoQueues().afterAttempt(stored.message());
     }
 
     private void conclude(StoredMessage attempted, Attempt attempt) {

@@ -76,6 +76,7 @@ public record Sync(
                     }
                 }
                 case LANE -> queue.lanes().onAlarm(alarm.name());
+                case FIFO_DELETION -> queue.fifoQueues().cancelLine(alarm, 1);
                 case DEDUPLICATION -> queue.publisher().expire(alarm.name());
                 case RETENTION -> queue.totals().retentionAlarmMillis = 0;
                 default -> queue.extensions().forEach(extension -> extension.onAlarm(queue, alarm));

@@ -22,7 +22,8 @@ public final class Timers {
         RETENTION,
         SCHEDULE,
         WORKFLOW_WAIT,
-        WORKFLOW_EXPIRY
+        WORKFLOW_EXPIRY,
+        FIFO_DELETION
     }
 
     /** Identifies what is due, by a number or a name. */

@@ -11,6 +11,13 @@ import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.manage.FifoQueueOperations;
+import io.meridian.engine.queue.manage.FlowControlOperations;
+import io.meridian.engine.queue.manage.QueueServiceOperations;
+import io.meridian.engine.queue.manage.UrlGroupOperations;
+import io.meridian.engine.queue.schedule.FireTicks;
+import io.meridian.engine.queue.schedule.ScheduleEvents;
+import io.meridian.engine.queue.schedule.ScheduleOperations;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -24,7 +31,7 @@ public final class QueueOperations {
     /** The features that build on messages. */
     public static final List<QueueExtension> EXTENSIONS = Stream.<List<QueueExtension>>of(
                     // Schedules.
-                    List.of(),
+                    List.of(new ScheduleEvents()),
                     // Workflows.
                     List.of())
             .flatMap(List::stream)
@@ -38,7 +45,12 @@ public final class QueueOperations {
                     List.of(Search.class, ReadOverview.class),
                     operationsIn(MessageOperations.class),
                     // FIFO queues, flow control, URL groups and schedules.
-                    List.of(),
+                    operationsIn(FifoQueueOperations.class),
+                    operationsIn(FlowControlOperations.class),
+                    operationsIn(UrlGroupOperations.class),
+                    operationsIn(QueueServiceOperations.class),
+                    operationsIn(ScheduleOperations.class),
+                    List.of(FireTicks.class),
                     // Workflows.
                     List.of(),
                     // Administration.

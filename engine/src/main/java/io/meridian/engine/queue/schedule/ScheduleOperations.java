@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.schedule;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.QueueTables;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.NamePage;
+import io.meridian.engine.queue.model.Origin;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.schedule.Schedule.Last;
+import io.meridian.engine.queue.schedule.Schedule.Next;
+import io.meridian.engine.queue.schedule.Schedule.Template;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The operations that manage schedules. The caller has validated the cron expressions, and computes their ticks. */
+public final class ScheduleOperations {
+    private ScheduleOperations() {}
+
+    /** A schedule with its message. */
+    public record Described(Schedule schedule, Template template) {}
+
+    /**
+     * Creates or replaces a schedule; returns its id.
+     *
+     * @param id empty for a new one
+     */
+    public record PutSchedule(String id, String cron, long firstMillis, Template template)
+            implements QueueOperation.Write<String> {
+        @Override
+        public String run(QueueState queue) {
+            queue.requireMemory();
+            MessageSpec spec = template.spec();
+            queue.publisher().checkQuotas(spec, queue.nowMillis() + template.delayMillis());
+            String group = spec.target().namesGroup() ? spec.target().url() : "";
+            if (!group.isEmpty() && queue.tables().sizeOf(QueueTables.URL_GROUPS, Key.of(group)) == 0) {
+                throw QueueError.NOTFOUND.because("URL group " + group + " not found");
+            }
+            if (!spec.queue().isEmpty()) {
+                var _ = queue.fifoQueues().findOrCreate(spec.queue());
+            }
+            long revision = queue.nextNumber();
+            String name = id.isEmpty()
+                    ? "scd_" + HexFormat.of().toHexDigits(queue.nonceOf(revision)) + Long.toHexString(revision)
+                    : id;
+            Schedules schedules = new Schedules(queue);
+            Optional<Schedule> old = schedules.find(name);
+            old.ifPresent(schedules::remove);
+            Next next = Next.at(old.map(this::firstAfter).orElse(firstMillis));
+            Last last = old.map(Schedule::last).orElse(Last.NONE);
+            schedules.add(
+                    new Schedule(name, revision, cron, queue.nowMillis(), group, next, last, ""),
+                    new Template(
+                            spec.withOrigin(new Origin(spec.origin().callerIp(), "", "", name)),
+                            template.delayMillis()));
+            return name;
+        }
+
+        /** Applications put their schedules again at each start. That must neither lose a tick nor put it off. */
+        private long firstAfter(Schedule old) {
+            if (old.isPaused() || !old.cron().equals(cron)) {
+                return firstMillis;
+            }
+            long keptMillis = old.next().dueMillis();
+            return firstMillis <= old.last().dueMillis() ? keptMillis : Math.min(firstMillis, keptMillis);
+        }
+    }
+
+    /** Reads a schedule with its message. */
+    public record GetSchedule(String id) implements QueueOperation.Read<Described> {
+        @Override
+        public Described run(QueueState queue) {
+            return new Described(
+                    new Schedules(queue).require(id), queue.tables().get(Schedules.TEMPLATES, Key.of(id)));
+        }
+    }
+
+    /** Reads a schedule without its message. */
+    public record GetScheduleState(String id) implements QueueOperation.Read<Schedule> {
+        @Override
+        public Schedule run(QueueState queue) {
+            return new Schedules(queue).require(id);
+        }
+    }
+
+    /** See {@link NamePage}. */
+    public record SchedulePage(List<Described> schedules, String next) {}
+
+    /** Reads the schedules whose ids sort after one. */
+    public record ListSchedules(String after, boolean withBodies) implements QueueOperation.Read<SchedulePage> {
+        @Override
+        public SchedulePage run(QueueState queue) {
+            Tables tables = queue.tables();
+            NamePage<Schedule> page = NamePage.of(
+                    tables.ascending(Schedules.STATES, Key.of(after).next(), Key.ROOT.end())
+                            .map(Tables.Row::value),
+                    Schedule::id,
+                    schedule -> tables.sizeOf(Schedules.STATES, Key.of(schedule.id()))
+                            + tables.sizeOf(Schedules.TEMPLATES, Key.of(schedule.id())));
+            return new SchedulePage(
+                    page.items().stream()
+                            .map(schedule -> describe(tables, schedule))
+                            .toList(),
+                    page.next());
+        }
+
+        private Described describe(Tables tables, Schedule schedule) {
+            Template whole = tables.get(Schedules.TEMPLATES, Key.of(schedule.id()));
+            return new Described(
+                    schedule,
+                    withBodies ? whole : new Template(whole.spec().withBody(Bytes.EMPTY), whole.delayMillis()));
+        }
+    }
+
+    /** Removes a schedule; returns whether it existed. The messages of its ticks go on. */
+    public record DeleteSchedule(String id) implements QueueOperation.Removal<Boolean> {
+        @Override
+        public Boolean run(QueueState queue) {
+            Schedules schedules = new Schedules(queue);
+            Optional<Schedule> schedule = schedules.find(id);
+            schedule.ifPresent(schedules::remove);
+            return schedule.isPresent();
+        }
+    }
+
+    /** Pauses a schedule; returns whether it was running. */
+    public record PauseSchedule(String id) implements QueueOperation.Write<Boolean> {
+        @Override
+        public Boolean run(QueueState queue) {
+            Schedules schedules = new Schedules(queue);
+            Schedule schedule = schedules.require(id);
+            schedules.update(schedule, schedule.with(Next.PAUSED));
+            return !schedule.isPaused();
+        }
+    }
+
+    /**
+     * Resumes a schedule; returns whether that changed it.
+     *
+     * @param revision the one that the tick was computed for. If it has been replaced since, the replacement counts as
+     *     the later of the two changes.
+     */
+    public record ResumeSchedule(String id, long revision, long nextMillis) implements QueueOperation.Write<Boolean> {
+        @Override
+        public Boolean run(QueueState queue) {
+            Schedules schedules = new Schedules(queue);
+            Schedule schedule = schedules.require(id);
+            boolean applies = schedule.isPaused() && schedule.revision() == revision;
+            if (applies) {
+                schedules.update(schedule, schedule.with(Next.at(nextMillis)));
+            }
+            return applies;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.schedule;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.queue.model.DueTick;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.schedule.FireTicks;
+import java.util.List;
+
+/** The dispatcher's part in firing ticks: it computes when each schedule is due next. */
+public final class Ticks {
+    private Ticks() {}
+
+    /**
+     * The operation that fires these ticks. It may be repeated, or dropped: a tick that has not fired is handed out
+     * again. The next tick lies in the future, so one message stands for all that were missed.
+     */
+    public static FireTicks operationFor(List<DueTick> ticks, long nowMillis) {
+        return new FireTicks(
+                ticks.stream().map(tick -> withNext(tick, nowMillis)).toList());
+    }
+
+    private static FireTicks.Tick withNext(DueTick due, long nowMillis) {
+        try {
+            long nextMillis = Cron.parse(due.cron()).next(due.dueMillis(), nowMillis);
+            return new FireTicks.Tick(due.schedule(), due.revision(), due.dueMillis(), nextMillis, "");
+        } catch (CommandException unknown) {
+            // The node that accepted the expression may have newer time zone data.
+            String reason =
+                    unknown.reply().line().substring(QueueError.INVALID.name().length() + 1);
+            return new FireTicks.Tick(
+                    due.schedule(),
+                    due.revision(),
+                    due.dueMillis(),
+                    0,
+                    "the leader cannot compute the next tick: " + reason);
+        }
+    }
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Cron expressions, and the dispatcher's part in firing a schedule's tick.
+ *
+ * <p>Start reading at {@link io.meridian.queue.schedule.Cron}.
+ */
+@NullMarked
+package io.meridian.queue.schedule;
+
+import org.jspecify.annotations.NullMarked;
