@@ -77,7 +77,9 @@ final class ArchitectureTest {
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 
+            queue.destination
             queue.common queue.api queue.json queue.options
+            queue.send
             queue.inspect
             queue.schedule
             queue.publish queue

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import io.meridian.engine.Bytes;
+import io.meridian.queue.destination.Destination;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to one checked address. It carries one request at a time, and runs on its event loop. */
+final class Connection extends ChannelInboundHandlerAdapter {
+    static final int HEADER_BYTES_MAX = 32 << 10;
+
+    private static final int CHUNK_BYTES = 64 << 10;
+    /** Busy connections are replaced too, so that deliveries follow a change in DNS. */
+    private static final long LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** A close that crossed the request arrives within a round trip. This leaves room for a retransmission. */
+    private static final long CROSSING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Receives the response to the current request. */
+    interface Listener {
+        void received(HttpObject part);
+
+        /** Everything that has arrived so far has been passed on. */
+        void awaitsMore();
+
+        void closed(@Nullable Throwable cause);
+    }
+
+    private final ConnectionPool pool;
+    private final ConnectionPool.Key key;
+    private final InetAddress address;
+    private final Channel channel;
+    private final ChannelFuture connected;
+    private final long openedNanos = System.nanoTime();
+
+    private @Nullable Listener listener;
+    private long expiryNanos;
+    private int requests;
+    private boolean isHeadRequest;
+    private boolean isWritten;
+    private long writtenNanos;
+    private boolean hasResponseBytes;
+
+    /** Starts to connect. The address is used as it is: nothing is resolved again. */
+    Connection(SendLoop loop, ConnectionPool.Key key, InetAddress address, int timeoutMillis) {
+        this.pool = loop.pool();
+        this.key = key;
+        this.address = address;
+        this.connected = new Bootstrap()
+                .group(loop.thread())
+                .channel(NioSocketChannel.class)
+                .disableResolver()
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                // A receiver may respond and close before it has read the body. Its response must still be read.
+                .option(ChannelOption.AUTO_CLOSE, false)
+                .handler(this)
+                .connect(new InetSocketAddress(address, key.port()));
+        this.channel = connected.channel();
+    }
+
+    ChannelFuture connected() {
+        return connected;
+    }
+
+    Future<Channel> startTls(TlsClient tls, Destination destination, long timeoutMillis) {
+        SslHandler handler = tls.newHandler(channel.alloc(), destination);
+        handler.setHandshakeTimeoutMillis(timeoutMillis);
+        channel.pipeline().addFirst(handler);
+        return handler.handshakeFuture();
+    }
+
+    ConnectionPool.Key key() {
+        return key;
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    void send(SignedRequest request, Listener responseListener) {
+        if (requests++ == 0) {
+            channel.pipeline().addBefore(channel.pipeline().context(this).name(), null, new Decoder());
+        }
+        listener = responseListener;
+        isHeadRequest = request.isHead();
+        isWritten = false;
+        hasResponseBytes = false;
+        write(request.head(), request.body());
+    }
+
+    /** Writes one chunk, and the next when the socket has taken it, so that a slow reader holds only one copy. */
+    private void write(Bytes prefix, Bytes body) {
+        int length = Math.min(body.length(), CHUNK_BYTES);
+        ByteBuf chunk = channel.alloc()
+                .ioBuffer(prefix.length() + length)
+                .writeBytes(prefix.array(), prefix.offset(), prefix.length())
+                .writeBytes(body.array(), body.offset(), length);
+        // A failed write needs no handling: reading then finds the response, or the end of the connection.
+        channel.writeAndFlush(chunk).addListener(written -> {
+            if (written.isSuccess() && length == body.length()) {
+                isWritten = true;
+                writtenNanos = System.nanoTime();
+            } else if (written.isSuccess() && listener != null) {
+                write(Bytes.EMPTY, body.slice(length, body.length()));
+            }
+        });
+    }
+
+    boolean isOpen() {
+        return channel.isActive();
+    }
+
+    boolean hasResponseBytes() {
+        return hasResponseBytes;
+    }
+
+    /**
+     * Whether a close at this moment is explained by the receiver having given up the idle connection. A later close
+     * means that it had the request and failed on it.
+     */
+    boolean mayHaveBeenStale() {
+        return requests > 1 && (!isWritten || System.nanoTime() - writtenNanos < CROSSING_NANOS);
+    }
+
+    void setReading(boolean isReading) {
+        channel.config().setAutoRead(isReading);
+    }
+
+    /** Returns the connection to the pool after a complete response. */
+    void release(long idleMillis) {
+        listener = null;
+        expiryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
+        setReading(true);
+        pool.put(this);
+    }
+
+    boolean isUsable() {
+        long now = System.nanoTime();
+        return isWritten && isOpen() && now - expiryNanos < 0 && now - openedNanos < LIFETIME_NANOS;
+    }
+
+    /** Closes the connection without telling the listener. */
+    void close() {
+        listener = null;
+        pool.remove(this);
+        // A channel whose socket could not be created has no event loop to close it on.
+        if (channel.isRegistered()) {
+            var _ = channel.close();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (listener != null && message instanceof HttpObject part) {
+                listener.received(part);
+            } else {
+                close();
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (listener != null) {
+            listener.awaitsMore();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        ended(null);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        ended(cause);
+    }
+
+    private void ended(@Nullable Throwable cause) {
+        Listener waiting = listener;
+        close();
+        if (waiting != null) {
+            waiting.closed(cause);
+        }
+    }
+
+    private final class Decoder extends HttpResponseDecoder {
+        Decoder() {
+            super(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX).setMaxChunkSize(CHUNK_BYTES));
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+            hasResponseBytes = true;
+            if (listener == null) {
+                // Bytes that answer no request would be taken for the start of the next response.
+                ReferenceCountUtil.release(bytes);
+                close();
+            } else {
+                super.channelRead(context, bytes);
+            }
+        }
+
+        @Override
+        protected boolean isContentAlwaysEmpty(HttpMessage message) {
+            return isHeadRequest || super.isContentAlwaysEmpty(message);
+        }
+    }
+}

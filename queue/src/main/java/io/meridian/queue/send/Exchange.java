@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import static java.util.Objects.requireNonNull;
+
+import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.queue.common.QueuePolicy;
+import io.meridian.queue.destination.Destination;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt: signs the request, gets a connection, sends, and reads the response. Confined to its event loop. */
+final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+    /** A larger body is built and hashed on another thread, so that it delays no other request. */
+    private static final int INLINE_BODY_BYTES = 256 << 10;
+    /** A response up to this size never waits for the budget. The number of requests in flight bounds these. */
+    private static final int UNBUDGETED_BYTES = 16 << 10;
+
+    private static final int INTERIM_RESPONSES_MAX = 1_000;
+    private static final Pattern KEEP_ALIVE_SECONDS = Pattern.compile("timeout=([0-9]{1,6})");
+
+    private final SendLoop loop;
+    private final String database;
+    private final Delivery delivery;
+    private final SigningKeys keys;
+    private final QueuePolicy policy;
+    private final ResponseBody body;
+    private final CompletableFuture<Attempt> attempt = new CompletableFuture<>();
+
+    private boolean isFinished;
+    private @Nullable Future<?> timeout;
+    private @Nullable Future<?> drainTimeout;
+    private @Nullable SignedRequest request;
+    private @Nullable Dialer dialer;
+    private @Nullable Connection connection;
+    private @Nullable HttpResponse response;
+    private ResponseBudget.@Nullable Reservation reservation;
+    private int interimResponses;
+
+    Exchange(SendLoop loop, String database, Delivery delivery, SigningKeys keys, QueuePolicy policy) {
+        this.loop = loop;
+        this.database = database;
+        this.delivery = delivery;
+        this.keys = keys;
+        this.policy = policy;
+        this.body = delivery.needsResponseBody()
+                ? ResponseBody.upTo(policy.limits().messageBytes())
+                : ResponseBody.excerpt();
+    }
+
+    @Override
+    public CompletableFuture<Attempt> attempt() {
+        return attempt;
+    }
+
+    void submit() {
+        if (!loop.tryExecute(() -> proceed(this::start))) {
+            attempt.complete(Attempt.returned(delivery.claim(), 0));
+        }
+    }
+
+    @Override
+    public void abort() {
+        loop.tryExecute(this::abortNow);
+    }
+
+    void abortNow() {
+        proceed(() -> finish(isDecidedByStatus() ? verdict() : Attempt.returned(delivery.claim(), 0)));
+    }
+
+    @Override
+    public void proceed(Runnable step) {
+        try {
+            if (!isFinished) {
+                step.run();
+            }
+        } catch (RuntimeException | OutOfMemoryError unexpected) {
+            crashed(unexpected);
+        }
+    }
+
+    private void start() {
+        if (!loop.add(this)) {
+            abortNow();
+            return;
+        }
+        Destination destination;
+        try {
+            destination = loop.destination(delivery.message().spec().target().url());
+        } catch (IllegalArgumentException invalid) {
+            refused(String.valueOf(invalid.getMessage()));
+            return;
+        }
+        long own = delivery.message().spec().target().timeoutMillis();
+        long limit = policy.limits().timeoutMillis();
+        long millis = own > 0 ? Math.min(own, limit) : limit;
+        timeout = cutAfter(millis);
+        dialer = new Dialer(loop, database, destination, loop.rules(policy.allowedDestinations()), this);
+        if (delivery.bodyBytes() <= INLINE_BODY_BYTES) {
+            signed(sign(destination, loop.signer()));
+        } else {
+            var _ = CompletableFuture.supplyAsync(() -> sign(destination, new Signer()), Thread::startVirtualThread)
+                    .whenComplete((result, failure) -> loop.tryExecute(() -> proceed(() -> {
+                        if (failure == null) {
+                            signed(result);
+                        } else {
+                            crashed(requireNonNull(failure.getCause()));
+                        }
+                    })));
+        }
+    }
+
+    private SignedRequest sign(Destination destination, Signer signer) {
+        return SignedRequest.of(delivery, destination, keys, policy, signer, nowMillis());
+    }
+
+    private void signed(SignedRequest signed) {
+        request = signed;
+        requireNonNull(dialer).reuseOrDial();
+    }
+
+    @Override
+    public void connected(Connection opened) {
+        connection = opened;
+        opened.send(requireNonNull(request), this);
+    }
+
+    @Override
+    public void received(HttpObject part) {
+        if (part.decoderResult().isFailure()) {
+            cut(NetworkErrors.ofMalformed(part.decoderResult().cause()));
+        } else if (part instanceof HttpResponse head) {
+            receivedHead(head);
+        } else if (response != null && part instanceof HttpContent content) {
+            receivedContent(response, content);
+        }
+    }
+
+    private void receivedHead(HttpResponse head) {
+        HttpResponseStatus status = head.status();
+        if (status.code() < 100 || status.code() > 999 || status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
+            failed("the response has the unexpected status " + status.code());
+        } else if (status.codeClass() == HttpStatusClass.INFORMATIONAL) {
+            if (++interimResponses > INTERIM_RESPONSES_MAX) {
+                failed("the receiver sent more than " + INTERIM_RESPONSES_MAX + " interim responses");
+            }
+        } else if (status.equals(HttpResponseStatus.REQUEST_TIMEOUT)
+                && !HttpUtil.isKeepAlive(head)
+                && requireNonNull(connection).mayHaveBeenStale()) {
+            // Some servers announce in this way that they close an idle connection.
+            resend();
+        } else {
+            response = head;
+        }
+    }
+
+    private void receivedContent(HttpResponse head, HttpContent content) {
+        Connection current = requireNonNull(connection);
+        body.add(content.content());
+        if (content instanceof LastHttpContent) {
+            Attempt result = verdict();
+            if (HttpUtil.isKeepAlive(head)) {
+                connection = null;
+                current.release(idleMillis(head));
+            }
+            finish(result);
+        } else if (body.isTooLong()) {
+            finish(verdict());
+        } else if (body.memoryBytes() > UNBUDGETED_BYTES) {
+            if (reservation == null) {
+                Runnable resume = () -> loop.tryExecute(() -> proceed(() -> current.setReading(true)));
+                reservation = loop.shared().budget().open(database, resume);
+            }
+            current.setReading(reservation.resize(body.memoryBytes()));
+        }
+    }
+
+    /** Gives up the connection a second before the receiver says it will, so that few requests cross its close. */
+    private long idleMillis(HttpResponse head) {
+        long millis = loop.shared().settings().idleMillis();
+        Matcher hint = KEEP_ALIVE_SECONDS.matcher(head.headers().get("Keep-Alive", ""));
+        return hint.find() ? Math.min(millis, Math.max(500, Long.parseLong(hint.group(1)) * 1_000 - 1_000)) : millis;
+    }
+
+    @Override
+    public void awaitsMore() {
+        if (response != null && drainTimeout == null && !delivery.needsResponseBody()) {
+            drainTimeout = cutAfter(loop.shared().settings().drainMillis());
+        }
+    }
+
+    @Override
+    public void closed(@Nullable Throwable cause) {
+        proceed(() -> {
+            Connection lost = requireNonNull(connection);
+            if (!lost.hasResponseBytes() && lost.mayHaveBeenStale()) {
+                resend();
+            } else {
+                cut("the connection was " + (cause == null ? "closed" : "reset") + " before the response was complete");
+            }
+        });
+    }
+
+    /**
+     * Repeats the request on a new connection, which cannot be stale, so this happens at most once. The receiver has
+     * almost certainly not seen the request; if it has, delivery at least once allows the duplicate.
+     */
+    private void resend() {
+        requireNonNull(connection).close();
+        connection = null;
+        requireNonNull(dialer).dial();
+    }
+
+    private Future<?> cutAfter(long millis) {
+        Runnable expire = () -> proceed(() -> cut("no complete response within the timeout of " + millis + " ms"));
+        return loop.thread().schedule(expire, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends the attempt before the response is complete. */
+    private void cut(String error) {
+        finish(isDecidedByStatus() ? verdict() : Verdicts.failed(delivery, error));
+    }
+
+    /** A workflow takes the body of a call's response as the step's result, so a part of it will not do. */
+    private boolean isDecidedByStatus() {
+        return response != null
+                && delivery.message()
+                        .spec()
+                        .workflow()
+                        .filter(link -> link.role() == WorkflowLink.Role.CALL)
+                        .isEmpty();
+    }
+
+    private Attempt verdict() {
+        return Verdicts.ofResponse(delivery, requireNonNull(response), body.content(), nowMillis());
+    }
+
+    @Override
+    public void refused(String error) {
+        finish(Verdicts.refused(delivery, error));
+    }
+
+    @Override
+    public void failed(String error) {
+        finish(Verdicts.failed(delivery, error));
+    }
+
+    private void crashed(Throwable cause) {
+        if (cause instanceof SignedRequest.MalformedException) {
+            refused("the request cannot be sent: " + cause.getMessage());
+        } else {
+            LOG.error(
+                    "cannot send message {} of database {}", delivery.message().id(), database, cause);
+            failed("the request failed because of an internal error, which is in the node's log");
+        }
+    }
+
+    private void finish(Attempt result) {
+        if (isFinished) {
+            return;
+        }
+        isFinished = true;
+        try {
+            loop.remove(this);
+            cancel(timeout);
+            cancel(drainTimeout);
+            if (dialer != null) {
+                dialer.cancel();
+            }
+            if (connection != null) {
+                connection.close();
+            }
+            if (reservation != null) {
+                reservation.release();
+            }
+        } finally {
+            attempt.complete(result);
+        }
+    }
+
+    private static void cancel(@Nullable Future<?> timer) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    private long nowMillis() {
+        return loop.shared().wallMillis().getAsLong();
+    }
+}

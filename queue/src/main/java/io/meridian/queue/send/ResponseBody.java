@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.model.Answer;
+import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+
+/** Keeps the start of a response's body, and counts the rest. */
+final class ResponseBody {
+    /** Reading this much to its end is cheaper than a new connection. */
+    private static final int DRAINED_BYTES_MAX = 64 << 10;
+
+    private final int keptBytesMax;
+    private byte[] kept = Bytes.EMPTY.array();
+    private int length;
+    private long receivedBytes;
+
+    private ResponseBody(int keptBytesMax) {
+        this.keptBytesMax = keptBytesMax;
+    }
+
+    static ResponseBody excerpt() {
+        return new ResponseBody(Answer.EXCERPT_BYTES);
+    }
+
+    static ResponseBody upTo(int bytes) {
+        return new ResponseBody(bytes);
+    }
+
+    void add(ByteBuf content) {
+        receivedBytes += content.readableBytes();
+        int taken = Math.min(content.readableBytes(), keptBytesMax - length);
+        if (length + taken > kept.length) {
+            kept = Arrays.copyOf(kept, Math.clamp(2L * kept.length, length + taken, keptBytesMax));
+        }
+        content.getBytes(content.readerIndex(), kept, length, taken);
+        length += taken;
+    }
+
+    /** Whether further reading is useless. */
+    boolean isTooLong() {
+        return receivedBytes > Math.max(keptBytesMax, DRAINED_BYTES_MAX);
+    }
+
+    int memoryBytes() {
+        return kept.length;
+    }
+
+    Bytes content() {
+        return Bytes.of(kept, 0, length);
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.RetryDelay;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decides what becomes of a message after an attempt, and when it is retried. */
+final class Verdicts {
+    private static final int NON_RETRYABLE_STATUS = 489;
+
+    private Verdicts() {}
+
+    static Attempt ofResponse(Delivery delivery, HttpResponse response, Bytes body, long nowMillis) {
+        int status = response.status().code();
+        boolean isSuccess = status / 100 == 2;
+        boolean isNeeded =
+                delivery.needsResponseBody() || delivery.message().spec().hasFollowUp();
+        if (isSuccess && !isNeeded) {
+            // Only the status is stored, so the rest would just fill the replicated log.
+            return new Attempt(delivery.claim(), Verdict.DELIVERED, 0, new Answer(status, List.of(), Bytes.EMPTY, ""));
+        }
+        HttpHeaders headers = response.headers();
+        List<Header> lines = new ArrayList<>(headers.size());
+        headers.forEach(line -> lines.add(new Header(line.getKey(), line.getValue())));
+        Answer whole = new Answer(status, lines, body, "");
+        Answer answer = isNeeded ? whole : whole.excerpt();
+        if (status == NON_RETRYABLE_STATUS && headers.contains("Upstash-NonRetryable-Error", "true", true)) {
+            return new Attempt(delivery.claim(), Verdict.FATAL, 0, answer);
+        }
+        if (isSuccess) {
+            return new Attempt(delivery.claim(), Verdict.DELIVERED, 0, answer);
+        }
+        long delayMillis = RetryAfter.millisOf(headers, nowMillis).orElseGet(() -> backOffMillis(delivery));
+        return new Attempt(delivery.claim(), Verdict.RETRYABLE, delayMillis, answer);
+    }
+
+    /** An attempt that got no response. */
+    static Attempt failed(Delivery delivery, String error) {
+        return new Attempt(delivery.claim(), Verdict.RETRYABLE, backOffMillis(delivery), Answer.ofError(error));
+    }
+
+    /** An attempt that was not made, and that a retry would not make either. */
+    static Attempt refused(Delivery delivery, String error) {
+        return new Attempt(delivery.claim(), Verdict.FATAL, 0, Answer.ofError(error));
+    }
+
+    private static long backOffMillis(Delivery delivery) {
+        return RetryDelay.millisOf(delivery.message().spec().target().retryDelay(), delivery.retried());
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import static io.meridian.queue.send.ScriptedReceiver.OK;
+import static io.meridian.queue.send.ScriptedReceiver.always;
+import static io.meridian.queue.send.SenderFixture.CLAIM;
+import static io.meridian.queue.send.SenderFixture.await;
+import static io.meridian.queue.send.SenderFixture.delivery;
+import static io.meridian.queue.send.SenderFixture.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Target;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** How the sender opens, reuses and gives up connections. */
+@Timeout(120)
+final class ConnectionTest {
+    @RegisterExtension
+    final SenderFixture fixture = new SenderFixture();
+
+    @Test
+    void aConnectionIsReusedOnlyByItsDatabaseAndHostName() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always(OK));
+        for (int i = 0; i < 3; i++) {
+            assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+        }
+        assertThat(receiver.connections()).isEqualTo(1);
+        await(fixture.start("other", delivery(message(receiver.url()), 0, false)));
+        fixture.send("http://localhost:" + receiver.port());
+        assertThat(receiver.connections()).isEqualTo(3);
+    }
+
+    @Test
+    void aPooledConnectionIsCheckedAgainstTheCurrentRules() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always(OK));
+        fixture.send(receiver.url());
+        fixture.rules = List.of("no-public");
+        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.FATAL);
+        assertThat(receiver.ended.take()).isEqualTo(1);
+        assertThat(receiver.requests).hasSize(1);
+    }
+
+    @Test
+    void aRefusalIsFatalAndDoesNotRevealTheAddress() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always(OK));
+        fixture.rules = List.of("hooks.test", "no-public");
+        fixture.names.put("hooks.test", List.of(ScriptedReceiver.ADDRESS));
+        fixture.cluster = (_, port) -> port == receiver.port();
+        Attempt attempt = fixture.send("http://hooks.test:" + receiver.port());
+        assertThat(attempt.verdict()).isEqualTo(Verdict.FATAL);
+        assertThat(attempt.answer().error())
+                .contains("hooks.test", "not allowed")
+                .doesNotContain("127.0.0.1");
+        assertThat(receiver.connections()).isZero();
+    }
+
+    @Test
+    void anUnknownNameIsRetried() {
+        fixture.rules = List.of("*.test", "no-public");
+        Attempt attempt = fixture.send("http://missing.test");
+        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.answer().error()).isEqualTo("cannot resolve missing.test: no such host");
+    }
+
+    @Test
+    void theNextAddressIsTriedIfOneRefusesTheConnection() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always(OK));
+        InetAddress refusing = InetAddress.ofLiteral("127.0.0.2");
+        // A socket that is bound and does not listen refuses connections.
+        try (Socket dead = new Socket()) {
+            dead.bind(new InetSocketAddress(refusing, receiver.port()));
+            fixture.rules = List.of("*.test", "no-public");
+            fixture.names.put("two.test", List.of(refusing, ScriptedReceiver.ADDRESS));
+            fixture.names.put("one.test", List.of(refusing));
+            assertThat(fixture.send("http://two.test:" + receiver.port()).verdict())
+                    .isEqualTo(Verdict.DELIVERED);
+            Attempt failed = fixture.send("http://one.test:" + receiver.port());
+            assertThat(failed.verdict()).isEqualTo(Verdict.RETRYABLE);
+            assertThat(failed.answer().error())
+                    .isEqualTo("cannot connect to one.test:" + receiver.port() + ": connection refused");
+        }
+    }
+
+    @Test
+    void aRequestThatCrossesTheCloseOfAnIdleConnectionIsSentAgainAtOnce() throws Exception {
+        for (String farewell : List.of("", "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n")) {
+            ScriptedReceiver receiver = fixture.receiver(peer -> {
+                peer.read().write(OK).readHead();
+                peer.write(farewell);
+            });
+            fixture.send(receiver.url());
+            assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(receiver.connections()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aRequestIsSentAgainAtMostOnce() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            if (peer.read().number == 1) {
+                peer.write(OK).read();
+            }
+        });
+        fixture.send(receiver.url());
+        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(receiver.connections()).isEqualTo(2);
+    }
+
+    @Test
+    void aRequestIsNotSentAgainOnceItsResponseHasBegun() throws Exception {
+        ScriptedReceiver receiver =
+                fixture.receiver(peer -> peer.read().write(OK).read().write("HTTP/1."));
+        fixture.send(receiver.url());
+        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(receiver.connections()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void aRequestIsNotSentAgainIfTheReceiverFailedWhileItWorked() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            peer.read().write(OK).read().socket.setSoTimeout(3_000);
+            peer.awaitClose();
+        });
+        fixture.send(receiver.url());
+        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(receiver.connections()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void anIdleConnectionIsClosedBeforeTheTimeThatTheReceiverNames() throws Exception {
+        fixture.idleMillis = 3_600_000;
+        ScriptedReceiver receiver = fixture.receiver(always("HTTP/1.1 204 OK\r\nKeep-Alive: timeout=2\r\n\r\n"));
+        fixture.send(receiver.url());
+        assertThat(receiver.ended.take()).isEqualTo(1);
+    }
+
+    @Test
+    void aSilentReceiverTimesOut() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> peer.awaitClose());
+        Attempt attempt =
+                fixture.send(message("").withTarget(new Target(receiver.url(), "POST", List.of(), 100, 3, "")));
+        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.answer().status()).isZero();
+        assertThat(attempt.answer().error()).contains("timeout of 100 ms");
+    }
+
+    @Test
+    void abortAndCloseReturnTheMessage() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().awaitClose());
+        Sending aborted = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        Sending closed = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        receiver.requests.take();
+        receiver.requests.take();
+        aborted.abort();
+        assertThat(await(aborted)).isEqualTo(Attempt.returned(CLAIM, 0));
+        receiver.ended.take();
+        assertThat(closed.attempt()).isNotDone();
+
+        fixture.sender().close();
+        assertThat(closed.attempt()).isCompletedWithValue(Attempt.returned(CLAIM, 0));
+        assertThat(fixture.send(receiver.url())).isEqualTo(Attempt.returned(CLAIM, 0));
+    }
+}

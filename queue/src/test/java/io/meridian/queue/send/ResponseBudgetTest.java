@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ResponseBudgetTest {
+    private final ResponseBudget budget = new ResponseBudget(400);
+    private final List<String> resumed = new ArrayList<>();
+
+    @Test
+    void aDatabaseBeyondItsSharePausesOnlyItsOwnYoungerResponses() {
+        ResponseBudget.Reservation oldest = open("a");
+        ResponseBudget.Reservation younger = open("a");
+        assertThat(younger.resize(100)).isTrue();
+        assertThat(younger.resize(101)).isFalse();
+        assertThat(oldest.resize(150)).isTrue();
+        assertThat(open("b").resize(100)).isTrue();
+
+        oldest.release();
+        assertThat(resumed).containsExactly("a");
+    }
+
+    @Test
+    void aFullNodeLetsOnlyItsOldestResponseRead() {
+        ResponseBudget.Reservation oldest = open("a");
+        assertThat(oldest.resize(400)).isTrue();
+        assertThat(open("b").resize(1)).isFalse();
+        assertThat(open("c").resize(1)).isFalse();
+        assertThat(oldest.resize(500)).isTrue();
+
+        oldest.release();
+        assertThat(resumed).containsExactly("b", "c");
+    }
+
+    private ResponseBudget.Reservation open(String database) {
+        return budget.open(database, () -> resumed.add(database));
+    }
+}

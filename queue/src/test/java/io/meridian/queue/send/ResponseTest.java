@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.send;
+
+import static io.meridian.queue.send.ScriptedReceiver.OK;
+import static io.meridian.queue.send.ScriptedReceiver.always;
+import static io.meridian.queue.send.SenderFixture.delivery;
+import static io.meridian.queue.send.SenderFixture.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.Target;
+import io.meridian.engine.queue.model.WorkflowLink;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** How the sender reads and bounds responses. */
+@Timeout(120)
+final class ResponseTest {
+    private static final String CHUNKED = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+
+    @RegisterExtension
+    final SenderFixture fixture = new SenderFixture();
+
+    @Test
+    void everyFramingIsRead() throws Exception {
+        for (String response : List.of(
+                OK,
+                CHUNKED + "1\r\no\r\n1\r\nk\r\n0\r\nTrailing: yes\r\n\r\n",
+                "HTTP/1.0 200 OK\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\n\r\nok",
+                "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + OK)) {
+            Attempt attempt = answeredBy(response);
+            assertThat(attempt.verdict()).as(response).isEqualTo(Verdict.DELIVERED);
+            assertThat(attempt.answer().body()).as(response).hasToString("ok");
+        }
+    }
+
+    @Test
+    void responsesWithoutABodyKeepTheConnection() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> peer.read()
+                .write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")
+                .read()
+                .write("HTTP/1.1 204 No Content\r\n\r\n")
+                .read()
+                .write("HTTP/1.1 304 Not Modified\r\nContent-Length: 9\r\n\r\n")
+                .awaitClose());
+        MessageSpec head = MessageSpec.of(new Target(receiver.url(), "HEAD", List.of(), 0, 0, ""), Bytes.EMPTY);
+        assertThat(fixture.send(head).answer().status()).isEqualTo(200);
+        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(204);
+        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(304);
+    }
+
+    @Test
+    void aRedirectIsAFailureAndIsNotFollowed() throws Exception {
+        ScriptedReceiver other = fixture.receiver(always(OK));
+        Attempt attempt = answeredBy("HTTP/1.1 307 Moved\r\nLocation: " + other.url() + "\r\n\r\n");
+        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.answer().headers()).containsExactly(new Header("Location", other.url()));
+        assertThat(other.connections()).isZero();
+    }
+
+    @Test
+    void aMalformedResponseIsAFailedAttempt() throws Exception {
+        for (String response : List.of(
+                "-ERR unknown command\r\n",
+                "HTTP/1.1 200 OK\r\nContent-Le",
+                "HTTP/1.1 200 OK\r\nBig: " + "x".repeat(Connection.HEADER_BYTES_MAX) + "\r\n\r\n",
+                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n",
+                "HTTP/1.1 102 Processing\r\n\r\n".repeat(1_001) + OK)) {
+            Attempt attempt = answeredBy(response);
+            assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+            assertThat(attempt.answer().status()).isZero();
+            assertThat(attempt.answer().error()).isNotEmpty().doesNotContain("ERR");
+        }
+    }
+
+    @Test
+    void aSurplusResponseIsNotTakenForThatOfTheNextRequest() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(always("HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n" + OK));
+        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(500);
+        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(500);
+    }
+
+    @Test
+    void anEndlessResponseIsDeliveredAndCut() throws Exception {
+        String block = "x".repeat(1 << 16);
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            peer.read().write("HTTP/1.1 200 OK\r\n\r\n");
+            while (true) {
+                peer.write(block);
+            }
+        });
+        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).verdict())
+                .isEqualTo(Verdict.DELIVERED);
+        Attempt whole = fixture.send(receiver.url());
+        assertThat(whole.verdict()).isEqualTo(Verdict.DELIVERED);
+        assertThat(whole.answer().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
+        assertThat(List.of(receiver.ended.take(), receiver.ended.take())).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
+    void aStalledResponseIsDeliveredAndCut() throws Exception {
+        fixture.drainMillis = 20;
+        ScriptedReceiver receiver = fixture.receiver(
+                peer -> peer.read().write(CHUNKED + "1\r\no\r\n").awaitClose());
+        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).verdict())
+                .isEqualTo(Verdict.DELIVERED);
+        assertThat(receiver.ended.take()).isEqualTo(1);
+    }
+
+    @Test
+    void aBrokenBodyFailsOnlyTheCallOfAWorkflow() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().write(CHUNKED + "1\r\no\r\n"));
+        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+        MessageSpec call = message(receiver.url()).withWorkflow(new WorkflowLink(1, WorkflowLink.Role.CALL, 1));
+        assertThat(fixture.send(call).verdict()).isEqualTo(Verdict.RETRYABLE);
+    }
+
+    @Test
+    void onlyAnExcerptOfAFailureIsKeptUnlessTheBodyIsNeeded() throws Exception {
+        ScriptedReceiver receiver =
+                fixture.receiver(always("HTTP/1.1 500 Error\r\nContent-Length: 9000\r\n\r\n" + "x".repeat(9_000)));
+        Answer excerpt =
+                fixture.send(delivery(message(receiver.url()), 0, false)).answer();
+        assertThat(excerpt.body().length()).isEqualTo(Answer.EXCERPT_BYTES);
+        assertThat(fixture.send(receiver.url()).answer().body().length()).isEqualTo(9_000);
+        assertThat(receiver.connections()).isEqualTo(1);
+    }
+
+    @Test
+    void responsesThatTogetherExceedTheBudgetAllArriveWhole() throws Exception {
+        fixture.responseBytes = 100_000;
+        ScriptedReceiver receiver =
+                fixture.receiver(always("HTTP/1.1 200 OK\r\nContent-Length: 500000\r\n\r\n" + "x".repeat(500_000)));
+        List<Sending> all = IntStream.range(0, 12)
+                .mapToObj(i -> fixture.start("db" + i % 3, delivery(message(receiver.url()), 0, true)))
+                .toList();
+        assertThat(all.stream().map(SenderFixture::await))
+                .allMatch(attempt -> attempt.answer().body().length() == 500_000);
+    }
+
+    @Test
+    void aResponseCountsEvenIfTheReceiverDoesNotReadTheBody() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            peer.readHead();
+            peer.write("HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n");
+        });
+        MessageSpec large = message(receiver.url()).withBody(Bytes.of(new byte[8 << 20]));
+        assertThat(fixture.send(large).answer().status()).isEqualTo(413);
+    }
+
+    private Attempt answeredBy(String response) throws Exception {
+        return fixture.send(
+                fixture.receiver(peer -> peer.read().write(response)).url());
+    }
+}
