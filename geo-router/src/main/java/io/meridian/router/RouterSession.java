@@ -366,7 +366,7 @@ public final class RouterSession implements Session {
             return 0;
         }
         waits.abort();
-        return order.unanswered();
+        return order.unanswered() + (connection.hasRunningHandler() ? 1 : 0);
     }
 
     /** The number of accepted commands that are not answered yet. */
@@ -403,6 +403,11 @@ public final class RouterSession implements Session {
     /** Switches to the access that a credential grants. A change of database resets the session's minimum indexes. */
     public void admit(Optional<Access> opened) {
         login.admit(opened);
+    }
+
+    /** Neither limits nor meters the following commands as the database's, until the next {@link #admit}. */
+    public void exemptFromQuota() {
+        quota.enter(Traffic.UNAUTHENTICATED);
     }
 
     private void enter(int database) {

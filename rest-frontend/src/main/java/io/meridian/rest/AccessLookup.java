@@ -25,7 +25,10 @@ final class AccessLookup {
 
     /** Returns the access that the request's token grants. Empty if the token is missing or invalid. */
     Optional<Access> access(HttpRequest request) {
-        String token = token(request);
+        return access(token(request));
+    }
+
+    Optional<Access> access(String token) {
         if (token.isEmpty()) {
             return Optional.empty();
         }

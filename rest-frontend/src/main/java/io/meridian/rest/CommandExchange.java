@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the commands of one request, and builds the response from their replies. */
-final class CommandExchange {
+final class CommandExchange implements Exchange {
     /** The state of an exchange. */
     private enum State {
         /** Waiting for the session to accept the claim of the request's signature or nonce. */
@@ -72,7 +72,8 @@ final class CommandExchange {
         this.budget = new RestReplyBudget(connection.server(), connection.wire(), session);
     }
 
-    void start() {
+    @Override
+    public void start() {
         try {
             parsed = ParsedCommands.none(RestFormat.of(request.path(), request.headers()));
             Access opened = RequestSettings.access(request, connection);
@@ -179,7 +180,8 @@ final class CommandExchange {
     }
 
     /** Submits commands until all are accepted or the session applies backpressure. */
-    void resume() {
+    @Override
+    public void resume() {
         resume(false);
     }
 
@@ -219,13 +221,13 @@ final class CommandExchange {
         request = connection.withoutBody(request);
     }
 
-    /** Whether commands remain unsubmitted because the session is blocked, paused or throttled. */
-    boolean hasDeferredCommands() {
+    @Override
+    public boolean hasDeferredCommands() {
         return next < commands.size() && session.isDelayed();
     }
 
-    /** Rejects the commands that have not started, so that the request finishes and releases its body budget. */
-    void abort() {
+    @Override
+    public void abort() {
         if (transaction != null) {
             transaction.abort();
         }

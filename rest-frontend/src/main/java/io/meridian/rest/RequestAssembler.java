@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.http.Call;
 import io.meridian.http.ErrorFormat;
+import io.meridian.http.HttpException;
 import io.meridian.http.Request;
 import io.meridian.http.RequestTarget;
 import io.meridian.http.Route;
@@ -179,9 +180,13 @@ final class RequestAssembler {
             return;
         }
         String path = RequestTarget.path(request.uri());
+        bodyDigest = null;
+        if (server.service().paths().test(path)) {
+            readServiceHead(request, origin);
+            return;
+        }
         Routes.Match match = connection.admission() == null ? server.routes().find(request.method(), path) : null;
         boolean isCommand = match == null && RestPaths.COMMAND_METHODS.contains(request.method());
-        bodyDigest = null;
         RestRequest kept = null;
         RestException refusal = null;
         Optional<Access> routeAccess = Optional.empty();
@@ -193,9 +198,7 @@ final class RequestAssembler {
                 kept = RestRequest.of(request, Optional.empty(), origin, null);
             }
         } catch (CommandException unavailable) {
-            if (unavailable.reply().equals(RouterErrors.LOOKUP_PENDING) && held.tryHold(request)) {
-                connection.pauseReading();
-                connection.runAfter(HeldInput.RETRY_MILLIS, this::retryHeld);
+            if (tryHold(request, unavailable)) {
                 return;
             }
             refusal = RestException.of(unavailable.reply());
@@ -213,22 +216,60 @@ final class RequestAssembler {
             kept = RestRequest.ofUnauthenticated(request);
         }
         head = kept;
+        if (acceptHead(request, refusal)
+                && (match == null || acceptRoute(match, kept, request.uri(), origin, routeAccess))) {
+            expectBody(request);
+        }
+    }
+
+    private void readServiceHead(HttpRequest request, ClientOrigin origin) {
+        RestException refusal = null;
+        buffersBody = false;
+        try {
+            ServiceHead accepted = ServiceHead.of(request, origin, connection, tokens);
+            head = accepted.request();
+            buffersBody = head.access().isPresent();
+            bodyBytesMax = accepted.bodyBytesMax();
+            database = accepted.budgetKey();
+        } catch (CommandException unavailable) {
+            if (tryHold(request, unavailable)) {
+                return;
+            }
+            refusal = RestException.of(unavailable.reply());
+        } catch (RestException refused) {
+            refusal = refused;
+        } catch (HttpException refused) {
+            refusal = new RestException(refused.status(), String.valueOf(refused.getMessage()));
+        }
+        held.headDecided();
+        if (refusal != null) {
+            head = RestRequest.ofUnauthenticated(request);
+        }
+        if (acceptHead(request, refusal)) {
+            expectBody(request);
+        }
+    }
+
+    /** Holds a head for a retry if this node is still looking up its database, and it has not waited too long. */
+    private boolean tryHold(HttpRequest request, CommandException unavailable) {
+        boolean isHeld = unavailable.reply().equals(RouterErrors.LOOKUP_PENDING) && held.tryHold(request);
+        if (isHeld) {
+            connection.pauseReading();
+            connection.runAfter(HeldInput.RETRY_MILLIS, this::retryHeld);
+        }
+        return isHeld;
+    }
+
+    /** Applies the result of authentication, and the checks of every head. Returns false if it was refused. */
+    private boolean acceptHead(HttpRequest request, @Nullable RestException refusal) {
         if (!hasSupportedFraming(request.headers())) {
             refuse(HttpResponseStatus.BAD_REQUEST, "ERR malformed HTTP request: unsupported Transfer-Encoding");
-            return;
-        }
-        if (refusal != null) {
+        } else if (refusal != null) {
             refuse(refusal.status(), refusal.line());
-            return;
-        }
-        if (!buffersBody && connection.isQueueFull()) {
+        } else if (!buffersBody && connection.isQueueFull()) {
             refuse(HttpResponseStatus.TOO_MANY_REQUESTS, "ERR too many concurrent requests without a token");
-            return;
         }
-        if (match != null && !acceptRoute(match, kept, request.uri(), origin, routeAccess)) {
-            return;
-        }
-        expectBody(request);
+        return !refusing;
     }
 
     private void expectBody(HttpRequest request) {

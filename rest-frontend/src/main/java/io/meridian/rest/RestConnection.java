@@ -74,9 +74,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private ClientOrigin connectionOrigin = ClientOrigin.UNKNOWN;
     // The origin of the request whose access the session has. Behind a proxy, each request may have another.
     private volatile ClientOrigin origin = ClientOrigin.UNKNOWN;
-    private @Nullable CommandExchange running;
-    /** Whether the current request is served by a {@link RouteExchange}; then {@link #running} is null. */
-    private boolean isRouting;
+    private @Nullable Exchange running;
 
     // Set when the response is an event stream, which makes its request the last one.
     private @Nullable EventStream events;
@@ -127,6 +125,9 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         queue.clear();
         if (events != null) {
             events.onDisconnect();
+        }
+        if (running != null) {
+            running.onClosed();
         }
         assembler.onClosed();
         if (session != null) {
@@ -179,7 +180,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
 
     /** Whether a request is in progress, so that the next one must wait. */
     private boolean isBusy() {
-        return running != null || isRouting || events != null;
+        return running != null || events != null;
     }
 
     private boolean isFull() {
@@ -227,19 +228,20 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
             write(refusal, request);
             return;
         }
+        ChannelHandlerContext open = Objects.requireNonNull(context);
         if (request.access().isEmpty()) {
-            isRouting = true;
-            orFail(new RouteExchange(this, Objects.requireNonNull(context), request)::start);
-            return;
+            running = new RouteExchange(this, open, request);
+        } else if (request.call() != null) {
+            running = new ServiceExchange(this, request, Objects.requireNonNull(session), open);
+        } else {
+            running = new CommandExchange(this, request, Objects.requireNonNull(session));
         }
-        CommandExchange exchange = new CommandExchange(this, request, Objects.requireNonNull(session));
-        running = exchange;
-        orFail(exchange::start);
+        orFail(running::start);
     }
 
     /** Aborts the current request once others have waited for its budget for a full request timeout. */
     private void abortIfBlockingOthers(long nowNanos) {
-        CommandExchange exchange = running;
+        Exchange exchange = running;
         if (exchange == null || !exchange.hasDeferredCommands() || !budget.isBlockingOthers()) {
             blockingOthersSinceNanos = null;
         } else if (blockingOthersSinceNanos == null) {
@@ -315,7 +317,6 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     /** Marks the current request as finished, and releases its body. */
     private void finishRequest(RestRequest request) {
         running = null;
-        isRouting = false;
         assembler.release(request);
     }
 
@@ -382,7 +383,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         ChannelHandlerContext open = context;
         if (open != null) {
             open.flush();
-            if (closing && running == null && !isRouting && !isOutputEnded) {
+            if (closing && running == null && !isOutputEnded) {
                 isOutputEnded = true;
                 wire.end(open, assembler.hasRefused());
             }
@@ -495,6 +496,11 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         return admission == null ? "" : admission.actor();
     }
 
+    @Override
+    public boolean hasRunningHandler() {
+        return running instanceof ServiceExchange;
+    }
+
     /** Answers a blocked command, because the node is stopping. */
     void abortWaits(LoopContext loop) {
         if (session != null) {
@@ -520,9 +526,8 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     @Override
     public void resume() {
         run(() -> {
-            CommandExchange exchange = running;
-            if (exchange != null) {
-                exchange.resume();
+            if (running != null) {
+                running.resume();
             } else if (events != null) {
                 events.resume();
             } else {
@@ -534,7 +539,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     @Override
     public void closeAfterReply() {
         closing = true;
-        if (running == null && !isRouting) {
+        if (running == null) {
             // No response is pending that would trigger the close.
             kill();
         }

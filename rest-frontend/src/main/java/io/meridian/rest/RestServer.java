@@ -66,6 +66,7 @@ public final class RestServer implements AutoCloseable {
     private final UnsentResponseBudget unsent;
     private final RequestParser parser;
     private final Routes routes;
+    private final RestService service;
     private final RespEncoder resp;
     private final IssuedTokens issuedTokens = new IssuedTokens();
     private final LongSupplier nanoTime;
@@ -105,6 +106,7 @@ public final class RestServer implements AutoCloseable {
      *     unauthenticated request, so an anonymous route gets a path and a query of at most 300 characters each, no
      *     body, and only the headers that determine the response's encoding and CORS headers. A streamed response over
      *     HTTP/1.1 is delimited by closing the connection.
+     * @param service takes precedence over routes and commands, also on a {@link RestMount}
      * @param loops serve the connections; the caller shuts them down
      * @param address port 0 picks a free port
      * @throws BindException if the port is in use
@@ -114,6 +116,7 @@ public final class RestServer implements AutoCloseable {
             RestLimits limits,
             Health health,
             Routes routes,
+            RestService service,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -121,7 +124,19 @@ public final class RestServer implements AutoCloseable {
             ClientOrigins origins,
             InetSocketAddress address)
             throws BindException {
-        this(router, limits, System::nanoTime, health, routes, resp, loops, channelType, tls, origins, address);
+        this(
+                router,
+                limits,
+                System::nanoTime,
+                health,
+                routes,
+                service,
+                resp,
+                loops,
+                channelType,
+                tls,
+                origins,
+                address);
     }
 
     /**
@@ -135,6 +150,7 @@ public final class RestServer implements AutoCloseable {
             LongSupplier nanoTime,
             Health health,
             Routes routes,
+            RestService service,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -153,6 +169,7 @@ public final class RestServer implements AutoCloseable {
             }
         }
         this.routes = BuiltInRoutes.of(health).and(routes);
+        this.service = service;
         this.resp = resp;
         this.origins = origins;
         this.signatures = new SignatureVerifier(router);
@@ -280,6 +297,10 @@ public final class RestServer implements AutoCloseable {
 
     Routes routes() {
         return routes;
+    }
+
+    RestService service() {
+        return service;
     }
 
     OpenEventStreams eventStreams(EventExecutor loop) {

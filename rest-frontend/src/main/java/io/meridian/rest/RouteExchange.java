@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves a request that carries no commands: it matched a route, or its method cannot carry any. */
-final class RouteExchange implements StreamPump.Sink {
+final class RouteExchange implements Exchange, StreamPump.Sink {
     private final RestConnection connection;
     private final ChannelHandlerContext context;
     private final RestRequest request;
@@ -27,7 +27,8 @@ final class RouteExchange implements StreamPump.Sink {
         this.request = request;
     }
 
-    void start() {
+    @Override
+    public void start() {
         Call call = request.call();
         if (call == null) {
             // OPTIONS is a CORS preflight, whose headers ResponseEncoder adds.
@@ -43,7 +44,8 @@ final class RouteExchange implements StreamPump.Sink {
         }
     }
 
-    private void respond(Response response) {
+    /** Writes a complete response, or starts a streamed one. */
+    void respond(Response response) {
         BodyStream body = response.stream().orElse(null);
         if (body == null) {
             connection.respondWhenReady(() -> RestResponse.of(response), request);

@@ -91,6 +91,7 @@ public final class RestFixture implements AutoCloseable {
                     nanoTime,
                     this::health,
                     routes,
+                    RestService.NONE,
                     replies -> {
                         respAnswers.incrementAndGet();
                         return resp(replies);

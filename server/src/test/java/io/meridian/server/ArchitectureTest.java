@@ -63,7 +63,7 @@ final class ArchitectureTest {
             router.audit router.trace router.token router.budget router.common router.stats router.listener
             router.local router.peer router.route router.acl router.quota router.consistency router.propose
             router.tracking router.pubsub router.script router.feed router.forward router.session router.blocking
-            router.diagnostics router
+            router.diagnostics router.service router
 
             http
 
@@ -82,7 +82,7 @@ final class ArchitectureTest {
             queue.send
             queue.inspect
             queue.schedule
-            queue.publish queue
+            queue.publish queue.gateway queue
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster

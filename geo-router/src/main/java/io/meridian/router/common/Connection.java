@@ -24,6 +24,11 @@ public interface Connection {
         return "";
     }
 
+    /** Whether a service is working on a request, and so may yet send commands. A stopping node waits for it. */
+    default boolean hasRunningHandler() {
+        return false;
+    }
+
     /** Closes the connection after the pending replies are written. */
     void closeAfterReply();
 

@@ -32,6 +32,9 @@ public final class RouterErrors {
     /** The error for a command whose database was removed while the client was connected. */
     public static final Reply.Failure NO_DATABASE = new Reply.Failure("ERR the database has been deleted");
 
+    private static final String DAILY_LIMIT = "ERR max daily request limit exceeded. Limit: ";
+    private static final String BELOW_LEVEL = "ERR this needs feature level ";
+
     private RouterErrors() {}
 
     /** The error for a request that was certainly not applied, and is safe to retry. */
@@ -82,7 +85,7 @@ public final class RouterErrors {
 
     /** Upstash's error for a command beyond the daily limit. The command was not run. */
     public static Reply.Failure dailyLimitExceeded(long limit, long used) {
-        return new Reply.Failure("ERR max daily request limit exceeded. Limit: " + limit + ", Usage: " + used);
+        return new Reply.Failure(DAILY_LIMIT + limit + ", Usage: " + used);
     }
 
     /** The error for a command beyond the rate that is left to a database whose cost has reached its budget. */
@@ -100,16 +103,25 @@ public final class RouterErrors {
 
     /** The error for a command or option that some replicas do not support yet, and could not apply. */
     public static Reply.Failure belowLevel(String group, int level, int needed, List<String> awaited) {
-        return new Reply.Failure(
-                "ERR this needs feature level " + needed + " of group " + group + ", which is at level " + level
-                        + (awaited.isEmpty()
-                                ? " and about to be raised"
-                                : " until these nodes support it: " + String.join(", ", awaited)));
+        return new Reply.Failure(BELOW_LEVEL + needed + " of group " + group + ", which is at level " + level
+                + (awaited.isEmpty()
+                        ? " and about to be raised"
+                        : " until these nodes support it: " + String.join(", ", awaited)));
     }
 
     /** The error for a write that may have been applied, or may still be. */
     public static Reply.Failure unknown(String group) {
         return FailureKind.UNKNOWN.failure(
                 "no answer from the leader of group " + group + " in time, the write may have been applied");
+    }
+
+    /** Whether an error is one from {@link #dailyLimitExceeded}. */
+    public static boolean isDailyLimit(Reply.Failure failure) {
+        return failure.line().startsWith(DAILY_LIMIT);
+    }
+
+    /** Whether an error is one from {@link #belowLevel}. */
+    public static boolean isBelowLevel(Reply.Failure failure) {
+        return failure.line().startsWith(BELOW_LEVEL);
     }
 }

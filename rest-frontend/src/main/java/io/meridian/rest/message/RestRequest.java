@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path undecoded, with one character per byte
  * @param query without the question mark; empty if there is none
- * @param access the access that the token grants, for a request that carries commands
+ * @param access the access that the token grants, for a request with commands or to the service
  * @param origin where an authenticated request comes from
  * @param signature of a signed request; otherwise null
  * @param keepAlive whether the connection stays open after the response
  * @param isHttp10 whether the request is HTTP/1.0, where keep-alive must be confirmed by a header
  * @param refusal the response to a rejected request; otherwise null
- * @param call the route and handler of a request that matched a route; otherwise null
+ * @param call the route and handler of a request that matched a route or the service; otherwise null
  */
 public record RestRequest(
         HttpMethod method,

@@ -45,6 +45,7 @@ public record NodeConfig(
         CatalogSettings catalog,
         ManagementSettings management,
         BillingSettings billing,
+        QueueSettings queue,
         PlacementSettings placement,
         Optional<BackupSettings> backup,
         AdminSettings admin,

@@ -108,6 +108,7 @@ final class NodeConfigBuilder {
         LikelyMistakes.find(values, folder, (path, message) -> warn(warnings, path, message));
         BackupSettingsReader.check(values, this::report);
         AccessSettings.check(values, this::report);
+        QueueSettings.check(values, this::report);
         ManagementSettings.check(values, this::report, (path, message) -> warn(warnings, path, message));
         var _ = CatalogSettings.of(values, folder, this::report);
         if (values.get(Settings.SESSION_WAIT).compareTo(values.get(Settings.REQUEST_TIMEOUT)) >= 0) {
@@ -432,6 +433,7 @@ final class NodeConfigBuilder {
                 CatalogSettings.of(values, folder, this::report),
                 ManagementSettings.of(values, tokens::ofAccount),
                 BillingSettings.of(values),
+                QueueSettings.of(values),
                 PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),

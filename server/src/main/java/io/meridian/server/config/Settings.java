@@ -431,6 +431,7 @@ final class Settings {
                     CatalogSettings.ALL,
                     ManagementSettings.ALL,
                     BillingSettings.ALL,
+                    QueueSettings.ALL,
                     PlacementSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(

@@ -8,6 +8,7 @@ import io.meridian.resp.RespLimits;
 import io.meridian.resp.RespServer;
 import io.meridian.resp.RespWriter;
 import io.meridian.rest.RestServer;
+import io.meridian.rest.RestService;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.router.Router;
 import io.meridian.router.listener.ClientOrigins;
@@ -59,12 +60,13 @@ record Frontends(
                 address);
     }
 
-    RestServer restServer(InetSocketAddress address, Routes routes) throws IOException {
+    RestServer restServer(InetSocketAddress address, Routes routes, RestService service) throws IOException {
         return new RestServer(
                 router,
                 restLimits(),
                 this::answerHealth,
                 routes,
+                service,
                 Frontends::respBytes,
                 shared.loops().group(),
                 shared.loops().channelType(),

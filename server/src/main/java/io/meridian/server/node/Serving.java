@@ -108,6 +108,7 @@ public final class Serving implements AutoCloseable {
     private final Router router;
     private final CatalogParts catalog;
     private final UsageParts usage;
+    private final QueueParts queue;
     private final PlacementParts placement;
     private final Mover mover;
     private final RespServer resp;
@@ -228,6 +229,7 @@ public final class Serving implements AutoCloseable {
             this.catalog = opened(new CatalogParts(config, store, router, records.join()));
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
+            this.queue = opened(new QueueParts(config, shared.heapBytes(), router, catalog));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -242,7 +244,9 @@ public final class Serving implements AutoCloseable {
             Frontends frontends = new Frontends(config, limits, shared, certificates, router, health);
             this.resp = opened(listening("listen.resp", config.listen().resp(), frontends::respServer));
             this.rest = opened(listening(
-                    "listen.rest", config.listen().rest(), at -> frontends.restServer(at, usage.restRoutes())));
+                    "listen.rest",
+                    config.listen().rest(),
+                    at -> frontends.restServer(at, usage.restRoutes(), queue.restService())));
             isServing = true;
         } catch (IOException | StoreException | RuntimeException failed) {
             close();
@@ -370,6 +374,10 @@ public final class Serving implements AutoCloseable {
 
     public UsageParts usage() {
         return usage;
+    }
+
+    public QueueParts queue() {
+        return queue;
     }
 
     public CatalogParts catalog() {

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.gateway;
+
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.http.HttpException;
+import io.meridian.http.Request;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.common.QueuePolicy;
+import io.meridian.router.service.RequestSession;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A call whose operations run in the client's session. Confined to the handler's thread. */
+final class SessionCall implements QueueCall {
+    private static final Reply.Failure NO_BUDGET =
+            FailureKind.BUSY.failure("too many large results of the queue are being prepared on this node; try again");
+
+    private final Request request;
+    private final RequestSession session;
+    private final QueuePolicy policy;
+    private final HandlerBudget.Permit permit;
+    private final QueueGateway.Backend backend;
+    private boolean hasWritten;
+
+    SessionCall(Request request, RequestSession session, HandlerBudget.Permit permit, QueueGateway.Backend backend) {
+        this.request = request;
+        this.session = session;
+        this.policy = backend.policies().of(session.access().definition());
+        this.permit = permit;
+        this.backend = backend;
+    }
+
+    @Override
+    public Request request() {
+        return request;
+    }
+
+    @Override
+    public <R> R run(QueueOperation<R> operation) {
+        boolean isRead = operation instanceof QueueOperation.Read;
+        CompletableFuture<Reply> answered = new CompletableFuture<>();
+        // Charged on the event loop, before it can produce the next result.
+        session.execute(
+                QueueCommands.lineOf(operation, policy.limits()),
+                reply -> answered.complete(isRead ? charged(reply) : reply));
+        R result = QueueCommands.resultOf(operation, answered.join());
+        hasWritten |= !isRead;
+        return result;
+    }
+
+    private Reply charged(Reply reply) {
+        return reply instanceof Reply.Bulk bulk
+                        && !permit.tryCharge(bulk.bytes().length())
+                ? NO_BUDGET
+                : reply;
+    }
+
+    HttpException toHttp(Reply.Failure failure) {
+        return new QueueFailures(session.access().definition().quota(), limits().messagesPerDay(), nowMillis())
+                .toHttp(failure, hasWritten);
+    }
+
+    @Override
+    public QueueLimits limits() {
+        return policy.limits();
+    }
+
+    @Override
+    public String callerIp() {
+        InetSocketAddress remote = request.peer().remote();
+        return remote.isUnresolved() ? "" : NetUtil.toAddressString(remote.getAddress());
+    }
+
+    @Override
+    public Optional<String> refusalOf(String url) {
+        return backend.destinations().apply(policy, url);
+    }
+
+    @Override
+    public SigningKeys initialSigningKeys() {
+        return policy.initialKeys();
+    }
+
+    @Override
+    public long nowMillis() {
+        return TimeUnit.MICROSECONDS.toMillis(backend.router().host().epochMicros());
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest;
+
+/** The processing of one request, from its start to its response. Confined to the event loop. */
+interface Exchange {
+    void start();
+
+    /** Offers the session the command that it has not accepted before. */
+    default void resume() {}
+
+    /** Whether commands remain unsubmitted because the session is blocked, paused or throttled. */
+    default boolean hasDeferredCommands() {
+        return false;
+    }
+
+    /** Rejects the commands that have not started, so that the request finishes and releases its body budget. */
+    default void abort() {}
+
+    /** Called when the client has disconnected. */
+    default void onClosed() {}
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.rest;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.http.Call;
+import io.meridian.http.ErrorFormat;
+import io.meridian.http.Response;
+import io.meridian.metadata.Consistency;
+import io.meridian.rest.message.RestErrors;
+import io.meridian.rest.message.RestException;
+import io.meridian.rest.message.RestRequest;
+import io.meridian.rest.message.RestResponse;
+import io.meridian.router.RouterSession;
+import io.meridian.router.common.Access;
+import io.meridian.router.common.ReplySink;
+import io.meridian.router.common.RouterErrors;
+import io.meridian.router.service.Caller;
+import io.meridian.router.service.RequestSession;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a request to the {@link RestService}, and runs its handler's commands in the connection's session. */
+final class ServiceExchange implements Exchange {
+    private static final Reply.Failure NOT_RUN =
+            FailureKind.TRYAGAIN.failure("the connection has closed, and the command was not run");
+    private static final Reply.Failure UNANSWERED =
+            FailureKind.UNKNOWN.failure("the connection has closed, the command may have been applied");
+
+    private final RestConnection connection;
+    private final RestRequest request;
+    private final RouterSession session;
+    private final ChannelHandlerContext context;
+    private final Call call;
+    private final boolean isGuest;
+    // The command that the session has not accepted yet.
+    private @Nullable Args deferred;
+    // Null unless the handler is waiting for a reply.
+    private @Nullable ReplySink waiting;
+    private @Nullable Access access;
+    private boolean wrote;
+
+    ServiceExchange(
+            RestConnection connection, RestRequest request, RouterSession session, ChannelHandlerContext context) {
+        this.connection = connection;
+        this.request = request;
+        this.session = session;
+        this.context = context;
+        this.call = Objects.requireNonNull(request.call());
+        this.isGuest = call.head().principal(Caller.class).orElse(null) instanceof Caller.Guest;
+    }
+
+    @Override
+    public void start() {
+        Access opened;
+        try {
+            opened = RequestSettings.access(request, connection);
+            if (opened.isProvisional()) {
+                // The service checks the user's rights once, so they must be the real ones.
+                throw RestException.of(RouterErrors.LOOKUP_PENDING);
+            }
+        } catch (RestException refused) {
+            connection.respondWhenReady(() -> RestResponse.error(refused.status(), refused.line()), request);
+            return;
+        }
+        access = opened;
+        connection.admit(request, opened);
+        if (isGuest) {
+            session.exemptFromQuota();
+        }
+        session.beginRequest();
+        session.consistencyControl().level(Consistency.LINEARIZABLE);
+        RequestSettings.applyTrace(request, session);
+        session.client().select(0);
+        Call lent = new Call(
+                call.route(),
+                call.handler(),
+                call.head().withPrincipal(Optional.of(new Loan(opened, connection.actor()))));
+        var _ = lent.run(request.body().array(), ErrorFormat.JSON)
+                .thenAcceptAsync(response -> connection.orFail(() -> respond(response)), context.executor());
+    }
+
+    private void respond(Response response) {
+        if (response.stream().isPresent()) {
+            // This stays the running exchange, so that the stream can run further commands.
+            new RouteExchange(connection, context, request).respond(response);
+            return;
+        }
+        if (isGuest && !connection.isClosed()) {
+            // An idle guest is not one of the database's clients, and does not keep it active.
+            session.admit(Optional.empty());
+        }
+        connection.respondWhenReady(
+                () -> wrote || connection.server().unsent().hasCapacity(response.body().length)
+                        ? RestResponse.of(response)
+                        : RestResponse.error(
+                                RestErrors.statusOf(RestErrors.TOO_MUCH_UNSENT), RestErrors.TOO_MUCH_UNSENT.line()),
+                request);
+    }
+
+    private void submit(Args line, ReplySink sink) {
+        int bytesMax = connection.limits().requestBytesMax();
+        if (connection.isClosed()) {
+            sink.reply(NOT_RUN);
+        } else if (line.byteCount() > bytesMax) {
+            sink.reply(Errors.requestTooLarge(bytesMax, line.byteCount()));
+        } else {
+            deferred = line;
+            waiting = sink;
+            connection.orFail(this::resume);
+        }
+    }
+
+    @Override
+    public void resume() {
+        Args line = deferred;
+        if (line == null) {
+            return;
+        }
+        if (hasOtherRights()) {
+            answer(RestErrors.ACCESS_CHANGED);
+            return;
+        }
+        deferred = null;
+        if (session.executeInternal(line, this::answer)) {
+            wrote |= session.acceptedWrite();
+        } else {
+            deferred = line;
+        }
+    }
+
+    /** Whether the rights that the service has checked have changed, or the credential is no longer valid. */
+    private boolean hasOtherRights() {
+        try {
+            Access now = RequestSettings.access(request, connection);
+            return now.isProvisional()
+                    || !now.rights().equals(Objects.requireNonNull(access).rights());
+        } catch (RestException _) {
+            return true;
+        }
+    }
+
+    private void answer(Reply reply) {
+        ReplySink sink = waiting;
+        waiting = null;
+        deferred = null;
+        if (sink != null) {
+            boolean hasOwnToken = !isGuest && !connection.isForApiKey();
+            sink.reply(!hasOwnToken && reply.equals(Errors.TOKEN_ROTATED) ? RestErrors.ACCESS_CHANGED : reply);
+        }
+    }
+
+    @Override
+    public boolean hasDeferredCommands() {
+        return deferred != null && session.isDelayed();
+    }
+
+    @Override
+    public void abort() {
+        answer(RestErrors.BLOCKED_TOO_LONG);
+    }
+
+    @Override
+    public void onClosed() {
+        answer(deferred == null ? UNANSWERED : NOT_RUN);
+    }
+
+    /** The session as the handler sees it, on its own thread. */
+    private final class Loan implements RequestSession {
+        private final Access opened;
+        private final String actor;
+
+        Loan(Access opened, String actor) {
+            this.opened = opened;
+            this.actor = actor;
+        }
+
+        @Override
+        public Access access() {
+            return opened;
+        }
+
+        @Override
+        public String actor() {
+            return actor;
+        }
+
+        @Override
+        public boolean isGuest() {
+            return isGuest;
+        }
+
+        @Override
+        public void execute(Args line, ReplySink sink) {
+            try {
+                context.executor().execute(() -> submit(line, sink));
+            } catch (RejectedExecutionException _) {
+                sink.reply(NOT_RUN);
+            }
+        }
+    }
+}

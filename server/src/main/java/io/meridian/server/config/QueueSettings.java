@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.queue.common.QueuePolicies;
+import io.meridian.queue.common.QueuePolicy;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The settings of the message queue.
+ *
+ * @param standard the policy of created databases
+ * @param configured the policy of each configured database, by name
+ * @param userIds the id of each configured database in tokens and webhook URLs, by name
+ */
+public record QueueSettings(
+        boolean isEnabled, QueuePolicy standard, Map<String, QueuePolicy> configured, Map<String, String> userIds) {
+    private static final SettingType<List<String>> RULES = new SettingType<>(
+            "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
+            text -> Stream.of(text.split(","))
+                    .map(String::strip)
+                    .filter(rule -> !rule.isEmpty())
+                    .toList(),
+            false);
+    private static final SettingType<String> KEY = new SettingType<>(
+            "16 to 128 visible ASCII characters, like sig_ followed by 28 letters and digits",
+            text -> matching("[!-~]{16,128}", text),
+            true);
+    private static final SettingType<String> ID = new SettingType<>(
+            "1 to 64 letters, digits, hyphens and underscores", text -> matching("[\\w-]{1,64}", text), false);
+
+    static final Setting<Boolean> ENABLED = Setting.withDefault(
+            "queue.enabled",
+            SettingType.BOOLEAN,
+            "true",
+            "Whether this node serves the queue's HTTP API and delivers messages. Stored messages are kept either "
+                    + "way. Use the same `queue` settings on all nodes; their limits apply to each database.");
+    static final Setting<List<String>> ALLOW = Setting.optional(
+            "queue.destinations.allow",
+            RULES,
+            "The destinations that are not public to which every database may send: addresses, CIDR blocks and host "
+                    + "names, each with an optional port or range of ports. The rule `no-public` closes public "
+                    + "addresses. If unset, only public addresses are allowed.");
+    static final Setting<Boolean> STANDARD_WEBHOOKS = Setting.withDefault(
+            "queue.standard-webhooks",
+            SettingType.BOOLEAN,
+            "false",
+            "Whether deliveries also carry the signature of Standard Webhooks.");
+    static final Setting<Long> MESSAGE_BYTES = Setting.optional(
+            "queue.message-bytes",
+            SettingType.bytes("1KiB", "60MiB"),
+            "The maximum size of a message's body. It must be 128KiB below `limits.request-bytes` and "
+                    + "`limits.reply-bytes`, and a database's own limits lower it. Defaults to the most that fits, "
+                    + "up to 10MiB.");
+    static final Setting<Duration> DELAY = Setting.withDefault(
+            "queue.delay-max", SettingType.duration("1s", "3650d"), "366d", "The longest delay of a message.");
+    static final Setting<Duration> TIMEOUT = Setting.withDefault(
+            "queue.timeout-max",
+            SettingType.duration("1s", "1d"),
+            "2h",
+            "The longest time, and the default time, that a destination has to answer one attempt.");
+    static final Setting<Integer> RETRIES = Setting.withDefault(
+            "queue.retries-max", SettingType.count(3, 1_000), "100", "The most retries that a message may ask for.");
+    static final Setting<Integer> PARALLELISM = Setting.withDefault(
+            "queue.parallelism",
+            SettingType.count(1, 10_000),
+            "200",
+            "How many deliveries of a database may wait for an answer at once.");
+    static final Setting<Integer> HOST_PARALLELISM = Setting.withDefault(
+            "queue.host-parallelism",
+            SettingType.count(1, 10_000),
+            "100",
+            "How many of them may go to one host, unless a flow-control key sets a parallelism.");
+    static final Setting<Integer> SCHEDULES = Setting.withDefault(
+            "queue.schedules-max", SettingType.count(0, 10_000), "1000", "The most schedules of a database.");
+    static final Setting<Integer> QUEUES = Setting.withDefault(
+            "queue.queues-max", SettingType.count(0, 1_000), "100", "The most FIFO queues of a database.");
+    static final Setting<Integer> URL_GROUPS = Setting.withDefault(
+            "queue.url-groups-max", SettingType.count(0, 1_000), "100", "The most URL groups of a database.");
+    static final Setting<Integer> ENDPOINTS = Setting.withDefault(
+            "queue.endpoints-max", SettingType.count(1, 1_000), "100", "The most endpoints of a URL group.");
+    static final Setting<Long> MESSAGES_PER_DAY = Setting.optional(
+            "queue.messages-per-day",
+            SettingType.longCount(1, 1_000_000_000_000L),
+            "The daily (UTC) message quota of a database. If unset, there is no limit.");
+    static final Setting<Long> LOG_BYTES = Setting.withDefault(
+            "queue.log-bytes",
+            SettingType.bytes("0", "1TiB"),
+            "32MiB",
+            "The size of a database's finished messages and their events, beyond which the oldest are removed. At "
+                    + "most an eighth of the database's memory limit is used.");
+    static final Setting<Duration> LOG_RETENTION = Setting.withDefault(
+            "queue.log-retention",
+            SettingType.duration("1s", "365d"),
+            "7d",
+            "How long finished messages and their events are kept.");
+    static final Setting<Duration> DEAD_LETTER_RETENTION = Setting.withDefault(
+            "queue.dead-letter-retention", SettingType.duration("1s", "365d"), "7d", "How long dead letters are kept.");
+
+    static final Setting<List<String>> OWN_ALLOW = Setting.optional(
+            "databases.<database>.queue.destinations.allow",
+            RULES,
+            "Replaces `queue.destinations.allow` for this database.");
+    static final Setting<Boolean> OWN_STANDARD_WEBHOOKS = Setting.optional(
+            "databases.<database>.queue.standard-webhooks",
+            SettingType.BOOLEAN,
+            "Replaces `queue.standard-webhooks` for this database.");
+    static final Setting<String> CURRENT_KEY = Setting.optional(
+            "databases.<database>.queue.current-signing-key",
+            KEY,
+            "The database's first signing key, for development. It has no effect once the database has keys. If "
+                    + "unset, the keys are random.");
+    static final Setting<String> NEXT_KEY = Setting.optional(
+            "databases.<database>.queue.next-signing-key", KEY, "The key that the first rotation makes current.");
+    static final Setting<String> USER_ID = Setting.optional(
+            "databases.<database>.queue.user-id",
+            ID,
+            "The `UserID` in the database's QStash tokens and webhook URLs. Defaults to its name. With a random one, "
+                    + "only those who have seen a webhook URL can reach the database without a token.");
+
+    /** In documentation order. */
+    static final List<Setting<?>> ALL = List.of(
+            ENABLED,
+            ALLOW,
+            STANDARD_WEBHOOKS,
+            MESSAGE_BYTES,
+            DELAY,
+            TIMEOUT,
+            RETRIES,
+            PARALLELISM,
+            HOST_PARALLELISM,
+            SCHEDULES,
+            QUEUES,
+            URL_GROUPS,
+            ENDPOINTS,
+            MESSAGES_PER_DAY,
+            LOG_BYTES,
+            LOG_RETENTION,
+            DEAD_LETTER_RETENTION,
+            OWN_ALLOW,
+            OWN_STANDARD_WEBHOOKS,
+            CURRENT_KEY,
+            NEXT_KEY,
+            USER_ID);
+
+    public QueueSettings {
+        configured = Map.copyOf(configured);
+        userIds = Map.copyOf(userIds);
+    }
+
+    static QueueSettings of(Values values) {
+        QueuePolicy standard = new QueuePolicy(
+                limitsOf(values),
+                values.find(ALLOW).orElse(List.of()),
+                Optional.empty(),
+                values.get(STANDARD_WEBHOOKS));
+        Map<String, QueuePolicy> configured = new HashMap<>();
+        Map<String, String> userIds = new HashMap<>();
+        for (String database : values.keysUnder("databases")) {
+            configured.put(
+                    database,
+                    new QueuePolicy(
+                            standard.limits(),
+                            values.find(OWN_ALLOW, database).orElse(standard.allowedDestinations()),
+                            values.find(CURRENT_KEY, database)
+                                    .map(current -> new SigningKeys(current, values.get(NEXT_KEY, database))),
+                            values.find(OWN_STANDARD_WEBHOOKS, database).orElse(standard.signsStandardWebhooks())));
+            userIds.put(database, values.find(USER_ID, database).orElse(database));
+        }
+        return new QueueSettings(values.get(ENABLED), standard, configured, userIds);
+    }
+
+    private static QueueLimits limitsOf(Values values) {
+        return new QueueLimits(
+                values.find(MESSAGE_BYTES).map(Math::toIntExact).orElse(QueueLimits.INITIAL.messageBytes()),
+                values.get(DELAY).toMillis(),
+                values.get(TIMEOUT).toMillis(),
+                values.get(RETRIES),
+                values.get(PARALLELISM),
+                values.get(HOST_PARALLELISM),
+                values.get(SCHEDULES),
+                values.get(QUEUES),
+                values.get(URL_GROUPS),
+                values.get(ENDPOINTS),
+                values.find(MESSAGES_PER_DAY).orElse(0L),
+                values.get(LOG_BYTES),
+                values.get(LOG_RETENTION).toMillis(),
+                values.get(DEAD_LETTER_RETENTION).toMillis());
+    }
+
+    /** Reports each invalid combination of values, with the path of a setting. */
+    static void check(Values values, BiConsumer<String, String> report) {
+        int fitting = QueuePolicies.messageBytesIn(
+                Math.min(values.get(Settings.REQUEST_BYTES), values.get(Settings.REPLY_BYTES)));
+        if (values.find(MESSAGE_BYTES).orElse(0L) > fitting) {
+            report.accept(
+                    MESSAGE_BYTES.name(),
+                    "is more than the " + fitting + " bytes that fit into a command and its reply: lower it, or raise "
+                            + "'limits.request-bytes' and 'limits.reply-bytes'");
+        }
+        Map<String, String> owners = new HashMap<>();
+        for (String database : values.keysUnder("databases")) {
+            boolean hasCurrent = values.has(CURRENT_KEY, database);
+            if (hasCurrent != values.has(NEXT_KEY, database)) {
+                report.accept((hasCurrent ? NEXT_KEY : CURRENT_KEY).at(database), "is missing: set both signing keys");
+            }
+            String other = owners.putIfAbsent(values.find(USER_ID, database).orElse(database), database);
+            if (other != null) {
+                report.accept(USER_ID.at(database), "is also the user id of database '" + other + "'");
+            }
+        }
+    }
+
+    private static String matching(String pattern, String text) {
+        if (!text.matches(pattern)) {
+            throw new IllegalArgumentException("does not match " + pattern);
+        }
+        return text;
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.http.HttpException;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.queue.QueueApi;
+import io.meridian.queue.common.QueuePolicies;
+import io.meridian.queue.common.UserIds;
+import io.meridian.queue.gateway.QueueGateway;
+import io.meridian.rest.RestService;
+import io.meridian.router.Router;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.config.QueueSettings;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Wires the components of the message queue. */
+public final class QueueParts implements AutoCloseable {
+    /** Encoded results may use up to 1/N of the heap. Decoding and rendering take several times as much. */
+    private static final long RESULTS_HEAP_DIVISOR = 64;
+
+    private final QueuePolicies policies;
+    private final UserIds userIds;
+    private final RestService restService;
+
+    QueueParts(NodeConfig config, long heapBytes, Router router, CatalogParts catalog) {
+        QueueSettings settings = config.queue();
+        this.policies = new QueuePolicies(
+                settings.standard(),
+                settings.configured(),
+                Math.min(config.limits().requestBytes(), config.limits().replyBytes()),
+                router.host()::memoryBytesMax);
+        this.userIds = new UserIds(
+                router.catalog(),
+                settings.userIds(),
+                uuid -> catalog.databases().records().find(uuid).map(DatabaseRecord::getId));
+        this.restService = settings.isEnabled()
+                ? serviceOf(new QueueGateway(
+                        QueueApi.endpoints(),
+                        new QueueGateway.Backend(
+                                router,
+                                policies,
+                                userIds,
+                                (_, _) -> Optional.empty(),
+                                heapBytes / RESULTS_HEAP_DIVISOR)))
+                : new RestService(
+                        QueueGateway::serves,
+                        _ -> {
+                            throw disabled();
+                        },
+                        (_, _) -> CompletableFuture.failedFuture(disabled()),
+                        _ -> CompletableFuture.failedFuture(disabled()));
+    }
+
+    private static RestService serviceOf(QueueGateway gateway) {
+        return new RestService(QueueGateway::serves, gateway::callerOf, gateway::handle, QueueGateway::handleAnonymous);
+    }
+
+    private static HttpException disabled() {
+        return new HttpException(HttpResponseStatus.NOT_IMPLEMENTED, "the queue is switched off: see 'queue.enabled'");
+    }
+
+    RestService restService() {
+        return restService;
+    }
+
+    public QueuePolicies policies() {
+        return policies;
+    }
+
+    public UserIds userIds() {
+        return userIds;
+    }
+
+    @Override
+    public void close() {
+        // A handler ends with its connection.
+    }
+}
