@@ -81,7 +81,7 @@ final class ArchitectureTest {
             queue.common queue.api queue.json queue.options
             queue.send
             queue.inspect
-            queue.schedule
+            queue.schedule queue.dispatch
             queue.publish queue.gateway queue
 
             management.json management.identity management.audit management.api management.account management.plan
@@ -148,7 +148,7 @@ final class ArchitectureTest {
         allows("console", "http");
         allows("rest", "engine", "http", "metadata", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
-        allows("queue", "control", "engine", "http", "metadata", "proto", "router");
+        allows("queue", "control", "engine", "http", "metadata", "proto", "router", "rpc");
         allows("management", "control", "engine", "http", "metadata", "proto", "queue", "router");
         noClasses()
                 .that()

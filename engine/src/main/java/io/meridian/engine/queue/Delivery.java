@@ -28,28 +28,50 @@ public record Delivery(
         long bodyBytes,
         Supplier<Bytes> body,
         boolean needsResponseBody) {
+    /** This much of each body is not charged, because the limit on requests already bounds it. */
+    private static final long FREE_BYTES = 16 << 10;
+
     /** Reads what to send; empty if the claim has ended or its message was canceled. */
     public static Optional<Delivery> of(QueueState queue, Claim claim) {
         return queue.messages()
                 .claimed(claim)
                 .filter(stored -> !stored.progress().isCancelRequested())
-                .map(stored -> {
-                    MessageSpec spec = stored.spec();
-                    boolean hasCallback = spec.callback().isPresent()
-                            || spec.failureCallback().isPresent();
-                    Delivery delivery = new Delivery(
-                            claim,
-                            stored.message(),
-                            stored.progress().retried(),
-                            spec.target().headers(),
-                            List.of(),
-                            spec.body().length(),
-                            spec::body,
-                            hasCallback);
-                    for (QueueExtension extension : queue.extensions()) {
-                        delivery = extension.prepare(queue, delivery);
-                    }
-                    return delivery;
-                });
+                .map(stored -> prepare(queue, stored, claim));
+    }
+
+    /** What the body counts against a dispatcher's limit on bytes. */
+    public long chargedBytes() {
+        return charged(bodyBytes);
+    }
+
+    /** The same for a message that is not claimed yet. */
+    static long chargedBytesOf(QueueState queue, StoredMessage stored) {
+        return stored.spec().workflow().isEmpty()
+                ? charged(stored.spec().body().length())
+                : prepare(queue, stored, new Claim(stored.message().number(), 0))
+                        .chargedBytes();
+    }
+
+    private static long charged(long bytes) {
+        return Math.max(0, bytes - FREE_BYTES);
+    }
+
+    private static Delivery prepare(QueueState queue, StoredMessage stored, Claim claim) {
+        MessageSpec spec = stored.spec();
+        boolean hasCallback =
+                spec.callback().isPresent() || spec.failureCallback().isPresent();
+        Delivery delivery = new Delivery(
+                claim,
+                stored.message(),
+                stored.progress().retried(),
+                spec.target().headers(),
+                List.of(),
+                spec.body().length(),
+                spec::body,
+                hasCallback);
+        for (QueueExtension extension : queue.extensions()) {
+            delivery = extension.prepare(queue, delivery);
+        }
+        return delivery;
     }
 }

@@ -10,6 +10,7 @@ import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Progress.Stage;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +22,13 @@ final class Leases {
     /** A message whose sending keeps killing its dispatcher becomes a dead letter. */
     private static final int INTERRUPTIONS_MAX = 10;
 
-    /** How long a message waits that could grow an overdrawn database. */
-    private static final long OVERDRAWN_MILLIS = 10_000;
+    /** The bounds on how long a message waits that could grow an overdrawn database. */
+    private static final long OVERDRAWN_MILLIS_MIN = 10_000;
+
+    private static final long OVERDRAWN_MILLIS_MAX = 600_000;
+
+    /** How many claims of an expired lease one operation takes back. */
+    private static final int EXPIRIES_MAX = 500;
 
     private final QueueState queue;
     private final Tables tables;
@@ -30,6 +36,9 @@ final class Leases {
 
     /** @param sequence that of the holder's latest {@link Sync} */
     record Lease(long sequence, long untilMillis) {}
+
+    /** @param neededBytes see {@link Sync.Result#neededBytes} */
+    record Claimed(List<Claim> claims, long neededBytes) {}
 
     Leases(QueueState queue, long holder) {
         this.queue = queue;
@@ -61,21 +70,41 @@ final class Leases {
         }
     }
 
-    /** Claims the next ready message; empty if that turned out to have to wait. */
-    Optional<Claim> claimNext() {
-        StoredMessage stored = queue.lanes().next();
-        if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
-            queue.lanes().remove(stored);
-            queue.messages().schedule(stored.with(stored.progress().withDue(queue.nowMillis() + OVERDRAWN_MILLIS)));
-            return Optional.empty();
+    /** Claims ready messages in the order of their lanes' turns. Those that must wait after all count as claims. */
+    Claimed claim(int claimsMax, long bytesMax) {
+        List<Claim> claims = new ArrayList<>();
+        long bytesLeft = bytesMax;
+        for (int i = 0; i < claimsMax && queue.lanes().hasClaimable(); i++) {
+            StoredMessage stored = queue.lanes().next();
+            if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
+                postpone(stored);
+                continue;
+            }
+            long bytes = Delivery.chargedBytesOf(queue, stored);
+            if (bytes > bytesLeft) {
+                return new Claimed(claims, bytes);
+            }
+            bytesLeft -= bytes;
+            claims.add(start(stored));
         }
+        return new Claimed(claims, 0);
+    }
+
+    private void postpone(StoredMessage stored) {
+        // A millisecond per message, or a large backlog would keep the group busy with postponing it.
+        long waitMillis = Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX);
+        queue.lanes().remove(stored);
+        queue.messages().schedule(stored.with(stored.progress().withDue(queue.nowMillis() + waitMillis)));
+    }
+
+    private Claim start(StoredMessage stored) {
         queue.lanes().start(stored);
         Claim claim = new Claim(stored.message().number(), queue.nonceOf(queue.nextNumber()));
         tables.put(QueueTables.CLAIMS, Key.of(holder).then(claim.message()), claim);
         queue.totals().count(new DailyCounts(0, 1, 0, 0, 0, 0));
         StoredMessage active = stored.with(stored.progress().at(Stage.ACTIVE, claim.token(), holder));
         queue.messages().save(queue.messages().logged(active, Event.State.ACTIVE));
-        return Optional.of(claim);
+        return claim;
     }
 
     /**
@@ -95,26 +124,40 @@ final class Leases {
                 .toList();
     }
 
-    /** Takes back all of the holder's messages. They are sent again without using a retry. */
-    void expire() {
-        tables.remove(QueueTables.LEASES, Key.of(holder));
-        claims().forEach(claim -> {
-            StoredMessage stored = queue.messages().get(claim.message());
-            Progress progress = stored.progress();
-            int interruptions = progress.interruptions() + 1;
-            queue.messages()
-                    .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));
-            new Settlement(queue)
-                    .settle(
-                            interruptions <= INTERRUPTIONS_MAX
-                                    ? Attempt.returned(claim, 0)
-                                    : new Attempt(
-                                            claim,
-                                            Attempt.Verdict.FATAL,
-                                            0,
-                                            Answer.ofError(
-                                                    "the delivery was interrupted " + interruptions + " times")));
-        });
+    /**
+     * Takes back the holder's messages, whose alarm has been removed. They are sent again without using a retry.
+     *
+     * @return whether all are back; otherwise the lease expires again in a moment
+     */
+    boolean expire() {
+        for (Claim claim : claims().limit(EXPIRIES_MAX).toList()) {
+            if (!interrupt(claim)) {
+                // Its callbacks have copied its body, which may be huge.
+                break;
+            }
+        }
+        if (claims().findAny().isEmpty()) {
+            tables.remove(QueueTables.LEASES, Key.of(holder));
+            return true;
+        }
+        Lease rest = new Lease(find().orElseThrow().sequence, queue.nowMillis() + 1);
+        tables.put(QueueTables.LEASES, Key.of(holder), rest);
+        queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), 0, rest.untilMillis);
+        return false;
+    }
+
+    /** Ends a claim whose result is lost; returns false if that has made its message fail. */
+    private boolean interrupt(Claim claim) {
+        StoredMessage stored = queue.messages().get(claim.message());
+        Progress progress = stored.progress();
+        int interruptions = progress.interruptions() + 1;
+        queue.messages()
+                .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));
+        boolean isReturned = interruptions <= INTERRUPTIONS_MAX;
+        Answer lost = Answer.ofError("the delivery was interrupted " + interruptions + " times");
+        new Settlement(queue)
+                .settle(isReturned ? Attempt.returned(claim, 0) : new Attempt(claim, Attempt.Verdict.FATAL, 0, lost));
+        return isReturned;
     }
 
     private Stream<Claim> claims() {

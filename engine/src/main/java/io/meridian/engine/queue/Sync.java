@@ -4,7 +4,6 @@ package io.meridian.engine.queue;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DueTick;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +17,7 @@ import java.util.Optional;
  *     unknown outcome
  * @param claimsMax 0 for a dispatcher that has no capacity, or no longer leads the group
  * @param handlesAlarms false for a dispatcher that no longer leads the group
+ * @param bytesMax the limit on the claimed bodies, each counted by {@link Delivery#chargedBytes}
  */
 public record Sync(
         long holder,
@@ -25,7 +25,8 @@ public record Sync(
         List<Attempt> attempts,
         Optional<List<Claim>> held,
         int claimsMax,
-        boolean handlesAlarms)
+        boolean handlesAlarms,
+        long bytesMax)
         implements QueueOperation.Write<Sync.Result> {
     /** How long a holder's claims last after its latest operation. */
     public static final long LEASE_MILLIS = 15_000;
@@ -38,41 +39,52 @@ public record Sync(
      *
      * @param claims the messages to send; see {@link Delivery#of}
      * @param revoked those of the held claims to abort and report as returned: they have expired or were canceled
+     * @param neededBytes the size of the next message if it exceeded what was left of {@code bytesMax}; otherwise 0
+     * @param expiredLeases how many leases of other holders were found to have expired
      */
-    public record Result(List<Claim> claims, List<Claim> revoked, List<DueTick> ticks) {}
+    public record Result(
+            List<Claim> claims, List<Claim> revoked, List<DueTick> ticks, long neededBytes, int expiredLeases) {}
+
+    /** An operation that claims messages of any size. */
+    public Sync(
+            long holder,
+            long sequence,
+            List<Attempt> attempts,
+            Optional<List<Claim>> held,
+            int claimsMax,
+            boolean handlesAlarms) {
+        this(holder, sequence, attempts, held, claimsMax, handlesAlarms, Long.MAX_VALUE);
+    }
 
     @Override
     public Result run(QueueState queue) {
         Leases leases = new Leases(queue, holder);
         attempts.forEach(new Settlement(queue)::settle);
         if (leases.hasSeen(sequence)) {
-            return new Result(List.of(), List.of(), List.of());
+            return new Result(List.of(), List.of(), List.of(), 0, 0);
         }
         List<Claim> revoked = held.map(leases::reconcile).orElse(List.of());
-        if (handlesAlarms) {
-            handleAlarms(queue);
-        }
+        int expiredLeases = handlesAlarms ? handleAlarms(queue) : 0;
         queue.retention().trim();
-        List<Claim> claims = new ArrayList<>();
-        for (int i = 0; i < claimsMax && queue.lanes().hasClaimable(); i++) {
-            leases.claimNext().ifPresent(claims::add);
-        }
+        Leases.Claimed claimed = leases.claim(claimsMax, bytesMax);
         leases.renew(sequence);
-        return new Result(claims, revoked, queue.dueTicks());
+        return new Result(claimed.claims(), revoked, queue.dueTicks(), claimed.neededBytes(), expiredLeases);
     }
 
-    private void handleAlarms(QueueState queue) {
+    /** Returns how many leases have expired. */
+    private int handleAlarms(QueueState queue) {
+        int expiredLeases = 0;
         for (int i = 0; i < ALARMS_MAX && queue.dueTicks().size() < TICKS_MAX; i++) {
             Timers.Alarm alarm = queue.timers().takeDue(queue.nowMillis()).orElse(null);
             if (alarm == null) {
-                return;
+                break;
             }
             switch (alarm.kind()) {
                 case MESSAGE -> queue.messages().schedule(queue.messages().get(alarm.number()));
                 case LEASE -> {
-                    // This holder is evidently alive, and renews its lease below.
-                    if (alarm.number() != holder) {
-                        new Leases(queue, alarm.number()).expire();
+                    // This holder is evidently alive, and renews its lease afterwards.
+                    if (alarm.number() != holder && new Leases(queue, alarm.number()).expire()) {
+                        expiredLeases++;
                     }
                 }
                 case LANE -> queue.lanes().onAlarm(alarm.name());
@@ -82,5 +94,6 @@ public record Sync(
                 default -> queue.extensions().forEach(extension -> extension.onAlarm(queue, alarm));
             }
         }
+        return expiredLeases;
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 /** Sends a batch of the node's own writes to a group's presumed leader, once. Subclasses receive the answer. */
 public abstract class InternalBatch extends LeaderRequest implements Peers.ForwardCompletion {
     private final GroupRoute route;
-    private volatile boolean isRefused;
+    private volatile CommandBatch.Outcome outcome = CommandBatch.Outcome.UNKNOWN;
 
     public InternalBatch(GroupRoute route) {
         super(route.leader().orElse(""));
@@ -35,7 +35,7 @@ public abstract class InternalBatch extends LeaderRequest implements Peers.Forwa
 
     @Override
     public final void failed(CommandBatch.Outcome outcome, String reason) {
-        isRefused = outcome != CommandBatch.Outcome.UNKNOWN;
+        this.outcome = outcome;
         // A node whose disk is full is still the leader.
         if (outcome != CommandBatch.Outcome.TAKES_NO_WRITES) {
             var _ = reportFailure(route);
@@ -43,9 +43,9 @@ public abstract class InternalBatch extends LeaderRequest implements Peers.Forwa
         onFailure(reason);
     }
 
-    /** Whether the batch has failed in a way that rules out that it was or will be applied. */
-    final boolean isRefused() {
-        return isRefused;
+    /** How the batch has failed; unknown until it has. */
+    public final CommandBatch.Outcome outcome() {
+        return outcome;
     }
 
     /** Called if the batch was not applied, or may not have been. The route already knows whom to ask next. */

@@ -88,6 +88,21 @@ public final class InternalProposer {
         return apply(group, Long.MAX_VALUE, writes).replies();
     }
 
+    /**
+     * Sends the writes that the callback adds to one batch, once and without waiting. The caller must have the answer
+     * before it uses this proposer again.
+     */
+    public void send(InternalBatch answer, Consumer<CommandBatch> writes) {
+        CommandBatch batch = new CommandBatch(origin, ++sequence);
+        writes.accept(batch);
+        answer.send(peers, batch, ++attempt);
+    }
+
+    /** Whether the proposer must be replaced, because its attempt number is about to overflow. */
+    public boolean isExhausted() {
+        return attempt > Integer.MAX_VALUE / 2;
+    }
+
     private record Applied(List<Reply> replies, Layout.Fence entry) {}
 
     private Applied apply(String group, long limitMillis, Consumer<CommandBatch> writes)
@@ -108,7 +123,7 @@ public final class InternalProposer {
             if (done != null) {
                 return done;
             }
-            mayBeApplied |= !answer.isRefused();
+            mayBeApplied |= answer.outcome() == CommandBatch.Outcome.UNKNOWN;
             if (millisSince(startNanos) >= Math.min(limitMillis, context.requestTimeoutMillis())) {
                 String message = "group " + group + " accepts no command: " + answer.reason;
                 throw mayBeApplied ? new TimeoutException(message) : new NotAppliedException(message);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.state;
 
-import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.notify.Effects.AppendListener;
 import io.meridian.engine.notify.Effects.Appended;
 import io.meridian.engine.notify.Effects.Change;
@@ -101,11 +100,11 @@ public final class EffectListeners {
     }
 
     /**
-     * Counts the keys with listeners. ACL users always have one, and must not alone cause a lookup for every changed
-     * key.
+     * Counts the keys with listeners. The pseudo-keys of users and alarms, whose numbers are negative, always have one,
+     * and must not alone cause a lookup for every changed key.
      */
     private void count(Name name, int by) {
-        if (name.number() != AclUsers.NUMBER) {
+        if (name.number() >= 0) {
             nameCount.addAndGet(by);
         }
     }

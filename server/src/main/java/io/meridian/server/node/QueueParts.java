@@ -6,11 +6,13 @@ import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.QueueApi;
 import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.common.UserIds;
+import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.gateway.QueueGateway;
 import io.meridian.rest.RestService;
 import io.meridian.router.Router;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.config.QueueSettings;
+import io.meridian.store.Store;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +25,9 @@ public final class QueueParts implements AutoCloseable {
     private final QueuePolicies policies;
     private final UserIds userIds;
     private final RestService restService;
+    private final DeliveryParts deliveries;
 
-    QueueParts(NodeConfig config, long heapBytes, Router router, CatalogParts catalog) {
+    QueueParts(NodeConfig config, long heapBytes, Store store, Router router, CatalogParts catalog) {
         QueueSettings settings = config.queue();
         this.policies = new QueuePolicies(
                 settings.standard(),
@@ -51,6 +54,8 @@ public final class QueueParts implements AutoCloseable {
                         },
                         (_, _) -> CompletableFuture.failedFuture(disabled()),
                         _ -> CompletableFuture.failedFuture(disabled()));
+        this.deliveries = new DeliveryParts(config, heapBytes, store, router, policies, ClusterPorts.NONE);
+        deliveries.tick();
     }
 
     private static RestService serviceOf(QueueGateway gateway) {
@@ -69,12 +74,16 @@ public final class QueueParts implements AutoCloseable {
         return policies;
     }
 
+    public DeliveryParts deliveries() {
+        return deliveries;
+    }
+
     public UserIds userIds() {
         return userIds;
     }
 
     @Override
     public void close() {
-        // A handler ends with its connection.
+        deliveries.close();
     }
 }

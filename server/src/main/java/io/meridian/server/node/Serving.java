@@ -229,7 +229,7 @@ public final class Serving implements AutoCloseable {
             this.catalog = opened(new CatalogParts(config, store, router, records.join()));
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
-            this.queue = opened(new QueueParts(config, shared.heapBytes(), router, catalog));
+            this.queue = opened(new QueueParts(config, shared.heapBytes(), store, router, catalog));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -257,6 +257,7 @@ public final class Serving implements AutoCloseable {
     private void tick() {
         router.tick();
         usage.tick();
+        queue.deliveries().tick();
         catalog.tick();
         placement.controller().tick();
         mover.tick();
@@ -360,6 +361,7 @@ public final class Serving implements AutoCloseable {
         router.followReplicas();
         replicas.follow(topology);
         router.followReplicas();
+        queue.deliveries().tick();
         catalog.tick();
         mover.tick();
     }
@@ -537,15 +539,15 @@ public final class Serving implements AutoCloseable {
     /** Drops all client and peer connections immediately, as if this machine had crashed. */
     public void crash() {
         isServing = false;
-        for (AutoCloseable part : List.of(peerServer, transport, resp, rest, metadata)) {
+        for (AutoCloseable part : List.of(queue, peerServer, transport, resp, rest, metadata)) {
             closeQuietly(part);
         }
         channels.close();
     }
 
     /**
-     * Stops reading from clients and drains in-flight requests, for at most {@code timeouts.shutdown}. Then transfers
-     * leadership and closes all components in reverse order.
+     * Drains the queue's deliveries and then the clients' requests, each for at most {@code timeouts.shutdown}.
+     * Then transfers leadership and closes all components in reverse order.
      */
     @Override
     public void close() {
@@ -554,6 +556,7 @@ public final class Serving implements AutoCloseable {
             // No replica is started or dropped from here on.
             metadata.close();
             // The replicas are closed even if this fails.
+            closeQuietly(queue.deliveries()::drain);
             closeQuietly(this::drainRequests);
         }
         while (!components.isEmpty()) {

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.dispatch;
+
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Command;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.notify.Effects;
+import io.meridian.engine.ordered.Alarms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the databases of one replica whose alarms are due, while the replica leads its group.
+ *
+ * <p>It reads the alarms when one has become earlier, when the leader has changed, and when the earliest is due. It
+ * sets a timer only for the next few seconds, so that a jump of the clock delays nothing for longer than a tick.
+ */
+final class AlarmWatch {
+    /** How far ahead timers are set and sleeping databases are woken. It must exceed the time between two ticks. */
+    private static final long HORIZON_MILLIS = 3_000;
+
+    /** How soon a new leader that cannot be read yet is tried again. */
+    private static final long RETRY_MILLIS = 50;
+
+    private final Replica replica;
+    private final DispatchLoop loop;
+    private final Listener listener;
+    private final Runnable scanSoon;
+    private final Runnable unregister;
+
+    /** The earliest alarm as of the last scan; 0 if it is unknown. */
+    private volatile long earliestMillis;
+
+    private volatile boolean looksAhead;
+
+    private @Nullable Future<?> timer;
+    private boolean isReading;
+    private boolean isStale;
+
+    /** Is called on the loop. */
+    interface Listener {
+        /** A database is due. An alarm that means "at once" counts as not overdue. */
+        void onDue(Replica leader, int database, long overdueMillis);
+
+        /** A sleeping database will be due within the next few seconds. */
+        void onSoonDue(Replica leader, int database);
+    }
+
+    private record Due(int database, long millis) {}
+
+    /** @param nextMillis the earliest alarm that is not due yet */
+    private record Scan(long nowMillis, List<Due> due, List<Integer> sleepers, long nextMillis) {}
+
+    AlarmWatch(Replica replica, DispatchLoop loop, Listener listener) {
+        this.replica = replica;
+        this.loop = loop;
+        this.listener = listener;
+        this.scanSoon = loop.coalescing(this::scan);
+        Effects.Name alarms = Effects.ALARMS;
+        this.unregister = replica.whenChanged(alarms.database(), alarms.number(), alarms.key(), this::refresh);
+        replica.onLeaderChange(this::refresh);
+    }
+
+    /** Has the alarms read again. Any thread may call this. */
+    void refresh() {
+        if (replica.isLeader()) {
+            scanSoon.run();
+        } else {
+            earliestMillis = 0;
+        }
+    }
+
+    /** Call it about once a second, on any thread. It costs nothing while no alarm is near. */
+    void tick(long nowMillis) {
+        if (earliestMillis - HORIZON_MILLIS <= nowMillis) {
+            looksAhead = true;
+            refresh();
+        }
+    }
+
+    private void scan() {
+        if (isReading) {
+            isStale = true;
+            return;
+        }
+        isReading = true;
+        isStale = false;
+        var _ = replica.readSoon(this::read, loop, scan -> {
+            isReading = false;
+            if (isStale) {
+                refresh();
+            }
+            scan.ifPresentOrElse(this::report, this::retry);
+        });
+    }
+
+    /** Runs under the group's lock; empty if the replica cannot be read. */
+    private Optional<Scan> read() {
+        AtomicReference<Scan> scan = new AtomicReference<>();
+        Command.Query query = keys -> {
+            scan.set(scanOf(keys));
+            return Reply.OK;
+        };
+        var _ = replica.tryRead(0, 0, query.answering());
+        return Optional.ofNullable(scan.get());
+    }
+
+    private Scan scanOf(KeyspaceView keys) {
+        long nowMillis = keys.nowMillis() - keys.aheadMillis();
+        long untilMillis = looksAhead ? nowMillis + HORIZON_MILLIS : nowMillis;
+        looksAhead = false;
+        Alarms alarms = keys.alarms();
+        List<Due> due = new ArrayList<>();
+        List<Integer> sleepers = new ArrayList<>();
+        alarms.forEachDue(untilMillis, database -> {
+            long millis = alarms.of(database);
+            if (millis <= nowMillis) {
+                due.add(new Due(database, millis));
+            } else if (replica.sleepers().isAsleep(database)) {
+                sleepers.add(database);
+            }
+        });
+        return new Scan(nowMillis, due, sleepers, alarms.earliest(database -> alarms.of(database) <= nowMillis));
+    }
+
+    private void report(Scan scan) {
+        earliestMillis = scan.due.isEmpty() ? scan.nextMillis : 0;
+        setTimer(scan.nextMillis - scan.nowMillis);
+        if (replica.isLeader()) {
+            scan.due.forEach(due -> listener.onDue(replica, due.database, overdueMillis(due, scan.nowMillis)));
+            scan.sleepers.forEach(database -> listener.onSoonDue(replica, database));
+        }
+    }
+
+    private static long overdueMillis(Due due, long nowMillis) {
+        // An alarm that means "at once" has a time in the first second of 1970.
+        return due.millis < TimeUnit.SECONDS.toMillis(1) ? 0 : nowMillis - due.millis;
+    }
+
+    private void retry() {
+        earliestMillis = 0;
+        setTimer(RETRY_MILLIS);
+    }
+
+    private void setTimer(long delayMillis) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer = delayMillis <= HORIZON_MILLIS
+                ? loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::refresh)
+                : null;
+    }
+
+    void close() {
+        unregister.run();
+    }
+}

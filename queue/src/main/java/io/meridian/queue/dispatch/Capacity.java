@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.dispatch;
+
+/**
+ * Shares a node's requests and their bytes between databases.
+ *
+ * <p>A request may hang for hours, so nothing that was given out can be counted on to come back. The fuller the node
+ * is, the less a database may therefore hold: the last part is kept for those that hold nothing.
+ */
+final class Capacity {
+    /** How many requests a database may always reach while a quarter of the node's are free. */
+    static final int SMALL_SHARE = 8;
+
+    /** A database may hold the node's bytes divided by this, or else a single message. */
+    private static final int BYTE_SHARES = 4;
+
+    private final int requestsMax;
+    private final long bytesMax;
+    private int requestsUsed;
+    private long bytesUsed;
+
+    Capacity(int requestsMax, long bytesMax) {
+        this.requestsMax = requestsMax;
+        this.bytesMax = bytesMax;
+    }
+
+    /** What one database holds. */
+    final class Share {
+        private int requests;
+        private long bytes;
+
+        /** How many more requests the database may start. */
+        int freeRequests() {
+            int free = requestsMax - requestsUsed;
+            int forAny = free - requestsMax / 2;
+            int forSmall = Math.min(SMALL_SHARE - requests, free - requestsMax / 4);
+            int forFirst = Math.min(1 - requests, free);
+            return Math.max(0, Math.max(forAny, Math.max(forSmall, forFirst)));
+        }
+
+        /**
+         * How many more bytes the database may hold.
+         *
+         * @param neededBytes the size of its next message, which may exceed its share if it holds no other
+         */
+        long freeBytes(long neededBytes) {
+            long shared = Math.max(0, Math.min(bytesMax / BYTE_SHARES - bytes, bytesMax / 2 - bytesUsed));
+            // One message may exceed even the node's limit, or a small heap could never send it.
+            boolean fitsAlone = bytes == 0 && (bytesUsed + neededBytes <= bytesMax || bytesUsed <= bytesMax / 2);
+            return fitsAlone ? Math.max(shared, neededBytes) : shared;
+        }
+
+        void acquire(int moreRequests, long moreBytes) {
+            requests += moreRequests;
+            bytes += moreBytes;
+            requestsUsed += moreRequests;
+            bytesUsed += moreBytes;
+        }
+
+        void release(int fewerRequests, long fewerBytes) {
+            acquire(-fewerRequests, -fewerBytes);
+        }
+    }
+
+    Share newShare() {
+        return new Share();
+    }
+}

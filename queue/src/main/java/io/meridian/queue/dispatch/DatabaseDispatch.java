@@ -1,0 +1,369 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.dispatch;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.SigningKeyOperations;
+import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DueTick;
+import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.metadata.Database;
+import io.meridian.queue.common.QueuePolicy;
+import io.meridian.queue.schedule.Ticks;
+import io.meridian.rpc.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when one database needs a {@link Sync}, and acts on its result. It exists only while the database is due or
+ * has claims on this node, and has one Sync at a time in flight.
+ *
+ * <p>It claims only while this node leads the database's main group. Otherwise it goes on renewing and reporting to
+ * whichever node does, so that neither a new leader nor a move causes a duplicate.
+ */
+final class DatabaseDispatch implements GroupOutbox.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseDispatch.class);
+
+    /** The limit on the attempts of one Sync, and the lower one that a full disk admits. */
+    private static final long REPORT_BYTES = 1 << 20;
+
+    private static final long DISK_FULL_REPORT_BYTES = CommandBatch.BYTES_MAX / 4;
+
+    /** How often the alarms of a database are handled while it can claim nothing for lack of capacity. */
+    private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Claims that arrive later than this would bunch up with those of the next rate window. */
+    private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Backoff WITH_CLAIMS = Backoff.exponential(Duration.ofMillis(20), Duration.ofMillis(500));
+    private static final Backoff WITHOUT_CLAIMS = Backoff.exponential(Duration.ofMillis(20), Duration.ofSeconds(10));
+
+    /** After this many failures in a row, which outlast any election, the reason is logged. */
+    private static final int FAILURES_UNTIL_WARNING = 16;
+
+    private final DispatchContext node;
+    private final Demand demand;
+    private final Requests requests;
+    private final Lease lease = new Lease();
+    private final Runnable advance = this::advance;
+
+    private Database database;
+    private GroupOutbox outbox;
+    private List<DueTick> ticks = List.of();
+
+    private boolean isDue;
+    private long dueSinceNanos;
+    private long alarmsHandledNanos = System.nanoTime() - STARVED_NANOS;
+
+    /** Whether it is waiting for a wake, for its outbox, for the result, or for the end of a backoff. */
+    private boolean isBusy;
+
+    /** Whether a Sync is in flight, whose result the alarms may not show yet. */
+    private boolean isSyncing;
+
+    private int failures;
+    private boolean wasStale;
+    private boolean isClosed;
+
+    DatabaseDispatch(DispatchContext node, Database database, GroupOutbox outbox) {
+        this.node = node;
+        this.database = database;
+        this.outbox = outbox;
+        Capacity.Share share = node.capacity.newShare();
+        this.demand = new Demand(share);
+        this.requests = new Requests(node.loop, share, node.stats, () -> {
+            node.offerRequest();
+            advance();
+        });
+    }
+
+    /** Takes the database's new settings. */
+    void update(Database changed) {
+        database = changed;
+    }
+
+    /** Records that an alarm is due in a group that this node leads. */
+    void onDue(GroupOutbox group, long overdueMillis) {
+        if (isSyncing) {
+            return;
+        }
+        if (!isDue) {
+            isDue = true;
+            dueSinceNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(overdueMillis);
+        }
+        if (!isBusy) {
+            outbox = group;
+            advance();
+        }
+    }
+
+    /** Call it a few times a second. It keeps the lease, and resumes what has waited for time or capacity. */
+    void check() {
+        if (requests.hasRunning() && lease.abandonIfEnding()) {
+            LOG.warn("database {}: aborting its deliveries, because their lease cannot be renewed", database.name());
+            node.stats.abandonedLeases.incrementAndGet();
+            requests.abortAll();
+        }
+        advance();
+    }
+
+    private void advance() {
+        if (isBusy || isClosed) {
+            return;
+        }
+        Replica leader = outbox.localLeader().orElse(null);
+        isDue &= leader != null && node.mayClaim;
+        if (!mustReport() && !wantsAlarms()) {
+            if (isDue && !requests.hasRunning() && !demand.hasRequest()) {
+                node.awaitRequest(advance);
+            }
+            return;
+        }
+        isBusy = true;
+        if (leader == null || !leader.sleepers().isAsleep(database.id())) {
+            outbox.add(this, isRenewalDue());
+            return;
+        }
+        // A batch that needs a sleeping database would wait for it, and with it the batch's other databases.
+        node.wakes.wake(leader, database.id(), failure -> {
+            if (failure == null) {
+                outbox.add(this, true);
+            } else {
+                retryLater(failure.line());
+            }
+        });
+    }
+
+    private boolean isRenewalDue() {
+        return lease.isInDoubt() || (!requests.isEmpty() && lease.isRenewalDue());
+    }
+
+    private boolean mustReport() {
+        return isRenewalDue() || requests.hasReport(attemptBytesMax()) || (!ticks.isEmpty() && !outbox.isDiskFull());
+    }
+
+    private long attemptBytesMax() {
+        return outbox.isDiskFull() ? DISK_FULL_REPORT_BYTES : Long.MAX_VALUE;
+    }
+
+    private boolean wantsAlarms() {
+        return isDue && mayClaim() && (demand.canBeMet() || System.nanoTime() - alarmsHandledNanos >= STARVED_NANOS);
+    }
+
+    /** A database that has used up its share of the group's time waits as its clients do. */
+    private boolean mayClaim() {
+        return node.mayClaim
+                && !outbox.isDiskFull()
+                && outbox.localLeader().isPresent()
+                && node.router.quotas().timeBudgets().waitNanos(database.id()) <= 0;
+    }
+
+    @Override
+    public Optional<GroupOutbox.Writes> nextWrites() {
+        if (isClosed || (!mustReport() && !wantsAlarms())) {
+            isBusy = false;
+            return Optional.empty();
+        }
+        isSyncing = true;
+        node.stats.syncs.incrementAndGet();
+        return Optional.of(new Round());
+    }
+
+    private void retryLater(String reason) {
+        if (++failures == FAILURES_UNTIL_WARNING) {
+            LOG.warn("database {}: its messages are waiting: {}", database.name(), reason);
+        }
+        Backoff backoff = requests.isEmpty() ? WITHOUT_CLAIMS : WITH_CLAIMS;
+        var _ = node.loop.schedule(backoff.delayNanos(failures - 1, 0), () -> {
+            node.outboxOf(database).ifPresent(main -> outbox = main);
+            resume();
+        });
+    }
+
+    private void resume() {
+        isBusy = false;
+        isSyncing = false;
+        node.refreshAlarms(outbox);
+        advance();
+    }
+
+    boolean hasRunning() {
+        return requests.hasRunning();
+    }
+
+    /** Whether the group has, or may have, claims in this dispatcher's name, or waits for its ticks. */
+    boolean hasObligations() {
+        return isSyncing || lease.isInDoubt() || !requests.isEmpty() || !ticks.isEmpty();
+    }
+
+    /** Whether it has nothing to do, and may be forgotten. */
+    boolean isIdle() {
+        return isClosed || (!isBusy && !isDue && !hasObligations());
+    }
+
+    long overdueNanos() {
+        return isDue ? System.nanoTime() - dueSinceNanos : 0;
+    }
+
+    /** Aborts the running requests, and returns their messages. */
+    void abortAll() {
+        requests.abortAll();
+    }
+
+    /** Stops for good, because the database is gone. */
+    void close() {
+        isClosed = true;
+        requests.discard();
+    }
+
+    /** One Sync, after the operations that go with it. */
+    private final class Round implements GroupOutbox.Writes {
+        private final long startNanos = System.nanoTime();
+        private final List<Args> lines = new ArrayList<>();
+        private final QueuePolicy policy = node.policies.apply(database);
+        private final boolean hasTicks = !ticks.isEmpty() && !outbox.isDiskFull();
+        private final Demand.Grant grant;
+        private final Sync sync;
+
+        Round() {
+            boolean mayClaim = mayClaim();
+            this.grant = mayClaim ? demand.reserve() : Demand.Grant.NONE;
+            if (grant.requests() > 0 && !node.databasesWithKeys.contains(database.id())) {
+                add(new SigningKeyOperations.InitSigningKeys(policy.initialKeys()));
+            }
+            if (hasTicks) {
+                add(Ticks.operationFor(ticks, node.nowMillis()));
+            }
+            List<Attempt> report = requests.nextReport(Math.min(REPORT_BYTES, attemptBytesMax()), attemptBytesMax());
+            Optional<List<Claim>> held = isRenewalDue() ? Optional.of(requests.heldBesides(report)) : Optional.empty();
+            this.sync =
+                    new Sync(node.holder, node.nextSequence(), report, held, grant.requests(), mayClaim, grant.bytes());
+            add(sync);
+        }
+
+        private void add(QueueOperation<?> operation) {
+            lines.add(QueueCommands.lineOf(operation, policy.limits()));
+        }
+
+        @Override
+        public int database() {
+            return database.id();
+        }
+
+        @Override
+        public List<Args> lines() {
+            return lines;
+        }
+
+        @Override
+        public void failed(CommandBatch.Outcome outcome, String reason) {
+            fail(outcome == CommandBatch.Outcome.UNKNOWN, reason);
+        }
+
+        private void fail(boolean mayBeApplied, String reason) {
+            node.stats.failedSyncs.incrementAndGet();
+            demand.release(grant);
+            isSyncing = false;
+            if (mayBeApplied && grant.requests() > 0) {
+                lease.doubt();
+            }
+            retryLater(reason);
+        }
+
+        @Override
+        public void applied(List<Reply> replies) {
+            if (replies.getLast() instanceof Reply.Failure failure) {
+                if (failure.equals(Errors.DATABASE_DELETED)) {
+                    close();
+                }
+                fail(failure.kind().mayBeApplied(), failure.line());
+                return;
+            }
+            Sync.Result result = QueueCommands.resultOf(sync, replies.getLast());
+            accept(result);
+            Replica replica = outbox.route().localReplica();
+            if (result.claims().isEmpty() || replica == null) {
+                start(result.claims(), Optional.empty());
+                return;
+            }
+            int id = database.id();
+            var _ = replica.readSoon(
+                    id,
+                    () -> ClaimedMessages.read(replica, id, result.claims()),
+                    node.loop,
+                    messages -> start(result.claims(), messages));
+        }
+
+        private void accept(Sync.Result result) {
+            failures = 0;
+            requests.reported(sync.attempts());
+            lease.renewed(startNanos, sync.held().isPresent() || requests.isEmpty());
+            result.revoked().forEach(requests::abort);
+            node.stats.expiredLeases.addAndGet(result.expiredLeases());
+            // Ticks that are dropped here, or whose operation has failed, are handed out again.
+            if (hasTicks || !result.ticks().isEmpty()) {
+                ticks = result.ticks();
+            }
+            if (sync.handlesAlarms()) {
+                alarmsHandledNanos = System.nanoTime();
+                demand.adapt(grant, result);
+                isDue = result.neededBytes() > 0 || (isDue && grant.requests() == 0);
+                if (!result.claims().isEmpty() || !isDue) {
+                    dueSinceNanos = alarmsHandledNanos;
+                }
+            }
+        }
+
+        private void start(List<Claim> claims, Optional<ClaimedMessages> read) {
+            demand.release(grant);
+            SigningKeys keys = read.flatMap(ClaimedMessages::keys).orElse(null);
+            if (keys != null && node.mayClaim && !isClosed && !lease.isEnding()) {
+                node.databasesWithKeys.add(database.id());
+                send(read.orElseThrow(), keys);
+            } else if (!claims.isEmpty()) {
+                node.databasesWithKeys.remove(database.id());
+                claims.forEach(claim -> requests.addUnsent(Attempt.returned(claim, 0)));
+                isSyncing = false;
+                retryLater("its claimed messages cannot be read");
+                return;
+            }
+            resume();
+        }
+
+        private void send(ClaimedMessages messages, SigningKeys keys) {
+            // Not twice in a row: a group that is always slow delays all windows alike, and must still deliver.
+            wasStale = !wasStale && System.nanoTime() - startNanos > STALE_NANOS;
+            messages.unsendable().forEach(requests::addUnsent);
+            for (ClaimedMessages.Sendable next : messages.sendable()) {
+                Delivery delivery = next.delivery();
+                if (wasStale && hasRateLimit(delivery)) {
+                    requests.addUnsent(Attempt.returned(delivery.claim(), 0));
+                } else {
+                    node.stats.lateness().add(TimeUnit.MILLISECONDS.toNanos(next.lateMillis()));
+                    requests.add(delivery, node.sender.send(database.name(), delivery, keys, policy));
+                }
+            }
+        }
+
+        private static boolean hasRateLimit(Delivery delivery) {
+            return delivery.message()
+                    .spec()
+                    .flowControl()
+                    .filter(limits -> limits.rate() > 0)
+                    .isPresent();
+        }
+    }
+}

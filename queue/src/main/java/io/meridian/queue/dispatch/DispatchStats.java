@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.dispatch;
+
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.router.stats.LatencyBuckets;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/** The counters and gauges of a node's dispatcher, since the node started. Any thread may read them. */
+public final class DispatchStats {
+    private final Map<Attempt.Verdict, AtomicLong> attempts = new EnumMap<>(Attempt.Verdict.class);
+    private final Distribution lateness = new Distribution();
+    private final Distribution duration = new Distribution();
+
+    final AtomicInteger inFlight = new AtomicInteger();
+    final AtomicLong syncs = new AtomicLong();
+    final AtomicLong failedSyncs = new AtomicLong();
+    final AtomicLong expiredLeases = new AtomicLong();
+    final AtomicLong abandonedLeases = new AtomicLong();
+    volatile long overdueMillis;
+
+    /** A histogram of times, in the buckets of {@link LatencyBuckets}. */
+    public static final class Distribution {
+        private final AtomicLongArray counts = new AtomicLongArray(LatencyBuckets.COUNT);
+        private final AtomicLong sumMicros = new AtomicLong();
+
+        void add(long nanos) {
+            counts.incrementAndGet(LatencyBuckets.of(nanos));
+            sumMicros.addAndGet(Math.max(0, nanos) / 1_000);
+        }
+
+        /** A copy of the counts, by bucket. */
+        public long[] counts() {
+            long[] copy = new long[counts.length()];
+            Arrays.setAll(copy, counts::get);
+            return copy;
+        }
+
+        public long sumMicros() {
+            return sumMicros.get();
+        }
+    }
+
+    DispatchStats() {
+        for (Attempt.Verdict verdict : Attempt.Verdict.values()) {
+            attempts.put(verdict, new AtomicLong());
+        }
+    }
+
+    void count(Attempt.Verdict verdict) {
+        Objects.requireNonNull(attempts.get(verdict)).incrementAndGet();
+    }
+
+    /** How many claims have ended with a verdict. */
+    public long attempts(Attempt.Verdict verdict) {
+        return Objects.requireNonNull(attempts.get(verdict)).get();
+    }
+
+    /** How many requests are waiting for their responses. */
+    public int inFlight() {
+        return inFlight.get();
+    }
+
+    /** The time from when a message was due until its request began, including any wait for its queue or its limits. */
+    public Distribution lateness() {
+        return lateness;
+    }
+
+    /** The time from the start of a request to its end. */
+    public Distribution duration() {
+        return duration;
+    }
+
+    /** The longest time for which a database that this node leads has had due work that it could not begin. */
+    public long overdueMillis() {
+        return overdueMillis;
+    }
+
+    /** How many leases of other dispatchers this one has found expired. Their messages were sent again. */
+    public long expiredLeases() {
+        return expiredLeases.get();
+    }
+
+    /** How often this dispatcher has aborted a database's requests because it could not renew its lease. */
+    public long abandonedLeases() {
+        return abandonedLeases.get();
+    }
+
+    /** How many {@code Sync} operations were sent. */
+    public long syncs() {
+        return syncs.get();
+    }
+
+    /** How many of them were refused or not answered. */
+    public long failedSyncs() {
+        return failedSyncs.get();
+    }
+}

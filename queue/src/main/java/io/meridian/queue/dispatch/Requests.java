@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.dispatch;
+
+import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.queue.send.Sending;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One database's claims on this node, from the start of each request until its attempt has been reported. */
+final class Requests {
+    /** About what an attempt takes in the log besides the response. */
+    private static final long ATTEMPT_BYTES = 48;
+
+    private final DispatchLoop loop;
+    private final Capacity.Share share;
+    private final DispatchStats stats;
+    private final Runnable onRelease;
+
+    private final Map<Claim, Running> running = new LinkedHashMap<>();
+
+    /** Oldest first. An attempt stays here until the group is known to have it, however long that takes. */
+    private final Map<Claim, Finished> finished = new LinkedHashMap<>();
+
+    private boolean isDiscarded;
+
+    private static final class Running {
+        final Sending sending;
+        final boolean hasFollowUp;
+        final long bodyBytes;
+        final long startNanos = System.nanoTime();
+
+        /** The body's bytes in the database's share, until the body has been written. */
+        long chargedBytes;
+
+        Running(Delivery delivery, Sending sending) {
+            this.sending = sending;
+            this.hasFollowUp = delivery.message().spec().hasFollowUp();
+            this.bodyBytes = delivery.bodyBytes();
+            this.chargedBytes = delivery.chargedBytes();
+        }
+    }
+
+    /**
+     * @param bytes its size in the log, and that of the body which a callback's report copies
+     * @param release frees the response in the sender's budget
+     */
+    private record Finished(Attempt attempt, long bytes, Runnable release) {}
+
+    /** @param onRelease runs when a request has ended, or has freed its bytes */
+    Requests(DispatchLoop loop, Capacity.Share share, DispatchStats stats, Runnable onRelease) {
+        this.loop = loop;
+        this.share = share;
+        this.stats = stats;
+        this.onRelease = onRelease;
+    }
+
+    /** Follows a request that has just been started. */
+    void add(Delivery delivery, Sending sending) {
+        Running request = new Running(delivery, sending);
+        running.put(delivery.claim(), request);
+        share.acquire(1, request.chargedBytes);
+        stats.inFlight.incrementAndGet();
+        var _ = sending.attempt().thenAcceptAsync(attempt -> ended(request, attempt), loop);
+    }
+
+    private void ended(Running request, Attempt attempt) {
+        running.remove(attempt.claim());
+        share.release(1, request.chargedBytes);
+        request.chargedBytes = 0;
+        stats.inFlight.decrementAndGet();
+        stats.duration().add(System.nanoTime() - request.startNanos);
+        if (request.hasFollowUp) {
+            finish(attempt, request.bodyBytes, () -> {});
+        } else {
+            finish(withKeptAnswer(attempt), 0, () -> {});
+        }
+        onRelease.run();
+    }
+
+    /** Leaves out what the queue would not store for a message without callbacks. */
+    private static Attempt withKeptAnswer(Attempt attempt) {
+        Answer kept = attempt.verdict() == Attempt.Verdict.DELIVERED
+                ? attempt.answer().withoutContent()
+                : attempt.answer().excerpt();
+        return new Attempt(attempt.claim(), attempt.verdict(), attempt.retryDelayMillis(), kept);
+    }
+
+    /** Adds the result of a claim for which no request was started. */
+    void addUnsent(Attempt attempt) {
+        finish(attempt, 0, () -> {});
+    }
+
+    private void finish(Attempt attempt, long copiedBytes, Runnable release) {
+        stats.count(attempt.verdict());
+        if (isDiscarded) {
+            release.run();
+        } else {
+            finished.put(attempt.claim(), new Finished(attempt, bytesOf(attempt.answer()) + copiedBytes, release));
+        }
+    }
+
+    private static long bytesOf(Answer answer) {
+        long bytes = ATTEMPT_BYTES + answer.body().length() + answer.error().length();
+        for (Header header : answer.headers()) {
+            bytes += header.name().length() + header.value().length();
+        }
+        return bytes;
+    }
+
+    boolean hasRunning() {
+        return !running.isEmpty();
+    }
+
+    boolean isEmpty() {
+        return running.isEmpty() && finished.isEmpty();
+    }
+
+    /** Whether there is an attempt of at most this size to report. */
+    boolean hasReport(long attemptBytesMax) {
+        for (Finished next : finished.values()) {
+            if (next.bytes <= attemptBytesMax) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The oldest attempts that fit a limit together, or a single larger one; those above its own limit are skipped. */
+    List<Attempt> nextReport(long bytesMax, long attemptBytesMax) {
+        List<Attempt> attempts = new ArrayList<>();
+        long bytes = 0;
+        for (Finished next : finished.values()) {
+            if (next.bytes > attemptBytesMax) {
+                continue;
+            }
+            bytes += next.bytes;
+            if (bytes > bytesMax && !attempts.isEmpty()) {
+                break;
+            }
+            attempts.add(next.attempt);
+        }
+        return attempts;
+    }
+
+    /** All claims besides those of a report. */
+    List<Claim> heldBesides(List<Attempt> report) {
+        Map<Claim, Finished> unreported = new LinkedHashMap<>(finished);
+        report.forEach(attempt -> unreported.remove(attempt.claim()));
+        List<Claim> held = new ArrayList<>(running.keySet());
+        held.addAll(unreported.keySet());
+        return held;
+    }
+
+    /** Forgets the attempts that the group has applied. */
+    void reported(List<Attempt> attempts) {
+        for (Attempt attempt : attempts) {
+            Finished done = finished.remove(attempt.claim());
+            if (done != null) {
+                done.release.run();
+            }
+        }
+    }
+
+    /** Aborts a request if it is still running. Its attempt is then reported like any other. */
+    void abort(Claim claim) {
+        Running request = running.get(claim);
+        if (request != null) {
+            request.sending.abort();
+        }
+    }
+
+    void abortAll() {
+        running.values().forEach(request -> request.sending.abort());
+    }
+
+    /** Aborts all requests, and reports nothing from now on. */
+    void discard() {
+        isDiscarded = true;
+        abortAll();
+        finished.values().forEach(done -> done.release.run());
+        finished.clear();
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.queue.common.QueuePolicies;
+import io.meridian.queue.destination.ClusterPorts;
+import io.meridian.queue.dispatch.DispatchStats;
+import io.meridian.queue.dispatch.Dispatcher;
+import io.meridian.queue.send.Sender;
+import io.meridian.router.Router;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.store.Replica;
+import io.meridian.store.Store;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the queue's dispatcher and sender, and stops them so that no message is delivered twice. */
+public final class DeliveryParts implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryParts.class);
+
+    private static final int REQUESTS_MAX = 4_096;
+
+    /** The bodies of the requests may use up to 1/N of the heap. */
+    private static final long BODIES_HEAP_DIVISOR = 16;
+
+    /** How long a stopping node keeps its groups, in which nothing is delivered meanwhile, for its requests to end. */
+    private static final Duration KEEP_LEADING = Duration.ofMillis(200);
+
+    /** Long enough for an election. */
+    private static final Duration HAND_BACK = Duration.ofSeconds(3);
+
+    private final NodeConfig config;
+    private final Store store;
+    private final Sender sender;
+    private final Dispatcher dispatcher;
+
+    DeliveryParts(
+            NodeConfig config, long heapBytes, Store store, Router router, QueuePolicies policies, ClusterPorts ports) {
+        this.config = config;
+        this.store = store;
+        this.sender = new Sender(
+                ports, () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()));
+        this.dispatcher = new Dispatcher(
+                router, sender, policies::of, new Dispatcher.Limits(REQUESTS_MAX, heapBytes / BODIES_HEAP_DIVISOR));
+    }
+
+    public DispatchStats stats() {
+        return dispatcher.stats();
+    }
+
+    /** Call about once a second. Does not block. */
+    void tick() {
+        if (config.queue().isEnabled()) {
+            dispatcher.tick();
+        }
+    }
+
+    /**
+     * Lets the running requests end within {@code timeouts.shutdown}, reports them, and returns the other messages.
+     * Call it while the node still serves clients: a receiver may call back before it responds, as a workflow does.
+     */
+    void drain() throws InterruptedException {
+        dispatcher.stopClaiming();
+        long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
+        Set<Replica> kept = new HashSet<>();
+        while (System.nanoTime() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
+            // Repeatedly, because a group returns to its preferred leader.
+            store.replicas().stream()
+                    .filter(replica -> !kept.contains(replica) && !transferIfLeading(replica))
+                    .forEach(kept::add);
+        }
+        if (!dispatcher.handBack(HAND_BACK)) {
+            LOG.warn("stopping with deliveries unreported; their messages will be sent again");
+        }
+    }
+
+    /** Returns false if the transfer has failed. Each attempt stalls the group, so it is not tried again. */
+    private boolean transferIfLeading(Replica replica) {
+        return !replica.isLeader()
+                || replica.membership().voters().size() == 1
+                || replica.transferLeadership(
+                        Optional.empty(), config.raft().election().multipliedBy(2));
+    }
+
+    /** Aborts all requests at once, and reports nothing. */
+    @Override
+    public void close() {
+        dispatcher.close();
+        sender.close();
+    }
+}
