@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Items in the order of their keys, as a list of sorted arrays. It costs about 6 bytes per item, where a tree costs 32.
  */
 public final class SortedIndex {
+    /** What the memory account charges for each item. Changing it needs a feature level. */
+    public static final int ITEM_BYTES = 6;
+
     private static final int PAGE_SIZE = 256;
 
     /** Compares the key of an item with another key. */
@@ -21,7 +24,7 @@ public final class SortedIndex {
     }
 
     private final Order order;
-    // No page is empty.
+    // No page is empty or full.
     private final List<Page> pages = new ArrayList<>();
 
     private static final class Page {
@@ -68,9 +71,10 @@ public final class SortedIndex {
     /** @param sorted the initial items, in order */
     public SortedIndex(Order order, List<Object> sorted) {
         this.order = order;
-        for (int from = 0; from < sorted.size(); from += PAGE_SIZE) {
-            pages.add(new Page(sorted.subList(from, Math.min(from + PAGE_SIZE, sorted.size()))
-                    .toArray()));
+        int fill = PAGE_SIZE - 1;
+        for (int from = 0; from < sorted.size(); from += fill) {
+            pages.add(new Page(
+                    sorted.subList(from, Math.min(from + fill, sorted.size())).toArray()));
         }
     }
 
