@@ -393,7 +393,7 @@ public final class Store implements AutoCloseable {
 
     /** The number of a database's keys over all replicas, including expired ones that are not removed yet. */
     public long keyCount(int database) {
-        return eachGroup(group -> group.size(database)).sum();
+        return eachGroup(group -> group.databases().keyCount(database)).sum();
     }
 
     private LongStream eachGroup(Function<GroupState, Long> counter) {

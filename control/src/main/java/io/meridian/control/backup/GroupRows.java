@@ -25,7 +25,7 @@ final class GroupRows {
                     recovered.backup().id(),
                     recovered.index(),
                     Instant.ofEpochMilli(recovered.millis()),
-                    recovered.state().size(),
+                    recovered.state().databases().keyCount(),
                     recovered.digest(),
                     recovered.damage().orElse(Table.NONE));
         }

@@ -34,6 +34,7 @@ final class RegionRestore {
     private final Path store;
     private final RestoredGroups unlisted;
     private final boolean isDryRun;
+    private final Map<String, Integer> pausedQueues = new TreeMap<>();
 
     /** The summary of a written state. The state itself must be released before it is loaded again for verification. */
     private record Unverified(GroupRows.Row row, RestoredReplica.Written written) {}
@@ -86,10 +87,21 @@ final class RegionRestore {
         Set<String> left = new TreeSet<>(recovery.allGroups());
         left.removeAll(groups);
         others.forEach(left::remove);
-        return GroupRows.forEach(groups, selection, summary(left), group -> {
+        Outcome outcome = GroupRows.forEach(groups, selection, summary(left), group -> {
             GroupRows.Row there = alreadyRestored.get(group);
             return there != null ? there : isDryRun ? rehearse(group) : restore(group);
         });
+        return withPausedQueues(outcome);
+    }
+
+    private Outcome withPausedQueues(Outcome outcome) {
+        int paused = pausedQueues.values().stream().mapToInt(Integer::intValue).sum();
+        if (paused == 0 || outcome.state() != Outcome.State.DONE) {
+            return outcome;
+        }
+        String note = "\ndatabases whose queue starts paused: " + paused
+                + ". They accept messages, but deliver none until their owners resume them";
+        return new Outcome(outcome.state(), outcome.message() + note, outcome.table(), 0, 0);
     }
 
     /**
@@ -142,9 +154,10 @@ final class RegionRestore {
     }
 
     private GroupRows.Row requireSame(String group, Recovery.Recovered recovered, Map<String, GroupRows.Row> rows)
-            throws StoreException {
+            throws IOException, StoreException {
         GroupRows.Row row = GroupRows.Row.of(recovered);
         if (replicaOf(group).exists()) {
+            pausedQueues.put(group, recovered.prepareRestore());
             replicaOf(group).requireSame(recovered.state());
             rows.put(group, row);
         }
@@ -208,6 +221,7 @@ final class RegionRestore {
     private Unverified write(String group, Recovery.Recovered recovered) throws IOException, StoreException {
         recovery.progressOf(group).report("writing the state", 0, 0);
         GroupRows.Row row = GroupRows.Row.of(recovered);
+        pausedQueues.put(group, recovered.prepareRestore());
         recovered.sleepers().sleepAgain(recovered.state());
         RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
         if (!isListed(group)) {

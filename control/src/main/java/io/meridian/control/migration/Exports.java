@@ -54,6 +54,9 @@ public final class Exports implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exports.class);
 
+    private static final String WITHOUT_QUEUE =
+            "the database's queue is not in the file: only a backup has its messages, schedules and workflows";
+
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int CHUNKS_AHEAD = 4;
 
@@ -304,6 +307,7 @@ public final class Exports implements AutoCloseable {
             boolean isFresh = true;
             List<Long> indexes = new ArrayList<>();
             int libraries = 0;
+            boolean hasQueue = false;
             for (Replica replica : replicas) {
                 isFresh &= awaitFresh(replica);
                 try (DatabaseWalk walk = awaitWalk(replica)) {
@@ -315,6 +319,7 @@ public final class Exports implements AutoCloseable {
                     });
                     libraries = indexes.isEmpty() ? cursor.libraries().size() : libraries;
                     indexes.add(cursor.index());
+                    hasQueue |= cursor.hasHiddenKeys();
                 }
             }
             Table file = new Table("database", "index", "keys", "libraries", "version");
@@ -325,11 +330,12 @@ public final class Exports implements AutoCloseable {
                     libraries,
                     rdb.version());
             outcome = (isFresh
-                            ? Outcome.done("")
+                            ? Outcome.done(hasQueue ? WITHOUT_QUEUE : "")
                             : new Outcome(
                                     Outcome.State.INCOMPLETE,
                                     "the file is complete, but may lack the latest writes: this node "
-                                            + "is far behind its leader, or has none"))
+                                            + "is far behind its leader, or has none"
+                                            + (hasQueue ? "; " + WITHOUT_QUEUE : "")))
                     .with(file);
             return RdbFile.head(rdb.version());
         }

@@ -217,6 +217,8 @@ final class MoveAttempt {
         long apartMillis = requireClocksAgree(source, target);
         targetSteps.propose(Step.EXPECT, from);
         try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, bytes -> check(target, bytes))) {
+            // From here on, the copy itself notices hidden keys that need a higher level.
+            requireLevel(source, target);
             while (copy.copyNextBatch()) {
                 moves.progress("copying keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }

@@ -155,7 +155,7 @@ public final class ActivityRecorder {
             parts.add(IntStream.range(0, GroupKeys.NUMBERS)
                     .mapToObj(view::numbered)
                     .map(keys -> new Size(keys.size(), keys.memoryBytes()))
-                    .reduce(new Size(0, 0), Size::plus));
+                    .reduce(new Size(0, view.hiddenBytes()), Size::plus));
             return Reply.OK;
         };
         for (String group : groups) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.apply;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeysLoader;
@@ -9,11 +10,13 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.FunctionLibraries.Library;
+import io.meridian.engine.value.StringValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseCursor {
     private final GroupState state;
     private final long index;
+    private final int featureLevel;
+    private final long keyCount;
     private final long memoryBytes;
+    private final boolean hasHiddenKeys;
     private final KeyspaceView times;
     private final List<Library> libraries;
     private final @Nullable KeyOwnership ownership;
@@ -39,6 +45,9 @@ public final class DatabaseCursor {
         this.state = state;
         this.index = state.appliedIndex();
         this.memoryBytes = state.memoryBytes(database);
+        this.hasHiddenKeys = state.databases().hiddenBytes(database) > 0;
+        this.keyCount = state.databases().keyCount(database);
+        this.featureLevel = state.featureLevel();
         long millis = state.epochMillis();
         GroupKeys none = new GroupKeys(0);
         none.aheadMillis(state.aheadMillis());
@@ -80,9 +89,17 @@ public final class DatabaseCursor {
         return state == current;
     }
 
-    /** The number of keys in the captured state, including expired ones. */
+    /** The number of keys in the captured state, including expired ones but not hidden ones. */
     public long keyCount() {
-        return stub().map(SleepingKeys::size).orElseGet(keys::keyCount);
+        return keyCount;
+    }
+
+    public boolean hasHiddenKeys() {
+        return hasHiddenKeys;
+    }
+
+    public int featureLevel() {
+        return featureLevel;
     }
 
     /** See {@link KeysSnapshot#retainedBytes}; needs the group's shared lock. */
@@ -125,6 +142,18 @@ public final class DatabaseCursor {
 
     /** Visits the captured keys that had not expired, in ascending order of numbered database. */
     public void visitTaken(KeysSnapshot.Visitor visitor) {
+        visitTaken(visitor, (_, _) -> {});
+    }
+
+    /** The same, and passes each hidden key with its value to a second visitor. They come after all others. */
+    public void visitTaken(KeysSnapshot.Visitor ofKeys, BiConsumer<Bytes, Bytes> ofHiddenKeys) {
+        KeysSnapshot.Visitor visitor = (number, key, value, expiryMillis) -> {
+            if (number == GroupKeys.HIDDEN) {
+                ofHiddenKeys.accept(key, ((StringValue) value).peek());
+            } else {
+                ofKeys.visit(number, key, value, expiryMillis);
+            }
+        };
         if (read != null) {
             read.visit(times.nowMillis(), visitor);
         } else {

@@ -2,6 +2,7 @@
 package io.meridian.engine.apply;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.EntryContext;
@@ -262,6 +263,24 @@ final class Executor {
             keys.suspendsExpiry(true);
             try {
                 return replayed(number, line);
+            } finally {
+                keys.suspendsExpiry(false);
+            }
+        }
+
+        @Override
+        public Reply restoreHidden(Bytes key, Bytes value) {
+            if (isFull) {
+                return Errors.OUT_OF_MEMORY;
+            }
+            keys.auxiliary().storage().imported(database, keys.wallSecond(at.epochMillis()));
+            // Only a command for which expiry is suspended passes the restore's lock.
+            keys.suspendsExpiry(true);
+            try {
+                var _ = keys.keyspace(database, 0, at.epochMillis(), at.seed())
+                        .hiddenKeys()
+                        .put(key, value);
+                return Reply.OK;
             } finally {
                 keys.suspendsExpiry(false);
             }

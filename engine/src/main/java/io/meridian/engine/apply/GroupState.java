@@ -27,9 +27,11 @@ import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +104,25 @@ public final class GroupState {
         keys.auxiliary().metadata(MetadataDocument.NONE);
         keys.auxiliary().ownerships().rollBackMoves();
         incarnation = 0;
+    }
+
+    /**
+     * Changes a database's hidden keys in a restored state that no other thread uses. It wakes the database, and passes
+     * the lock of any restore into it. Replicas that make the same calls reach the same state.
+     */
+    public <T> T changeRestored(int database, Function<HiddenKeyspace, T> change) {
+        keys.beginEntry();
+        keys.beginItem(database);
+        keys.residency().enter(database, true);
+        keys.suspendsExpiry(true);
+        try {
+            return change.apply(
+                    keys.keyspace(database, 0, epochMillis, appliedIndex).hiddenKeys());
+        } finally {
+            keys.suspendsExpiry(false);
+            keys.residency().leave();
+            keys.endEntry(epochMillis);
+        }
     }
 
     /** The group's feature level; nothing in its log so far needs a higher one. */

@@ -108,5 +108,8 @@ public interface Execution {
          * @param line not parsed yet
          */
         Reply replay(int number, Args line);
+
+        /** Stores a hidden key of a backup, and returns OK or an error. Never offer this to clients. */
+        Reply restoreHidden(Bytes key, Bytes value);
     }
 }

@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 
 /**
  * The {@link RestoreLock} of each database that has had a restore in a group.
@@ -15,6 +16,12 @@ public final class RestoreLocks {
     private final TreeMap<Integer, RestoreLock> byDatabase = new TreeMap<>();
     // Every key access checks it. It has no words while no lock is held.
     private final BitSet held = new BitSet(0);
+    private final IntConsumer onChange;
+
+    /** @param onChange is told of a database after {@link #put} */
+    public RestoreLocks(IntConsumer onChange) {
+        this.onChange = onChange;
+    }
 
     public boolean isHeld(int database) {
         return database >= 0 && held.get(database);
@@ -33,6 +40,7 @@ public final class RestoreLocks {
     public void put(int database, RestoreLock lock) {
         byDatabase.put(database, lock);
         held.set(database, lock.isHeld());
+        onChange.accept(database);
     }
 
     /** Forgets a deleted database. */

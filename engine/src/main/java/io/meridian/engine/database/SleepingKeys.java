@@ -3,9 +3,12 @@ package io.meridian.engine.database;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.Digest;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -16,10 +19,9 @@ import java.util.regex.Pattern;
  *
  * @param digest the sum that the keys add to a digest. It identifies their content, on every replica of the group
  * @param firstExpiry when the first key or hash field expires; {@link Long#MAX_VALUE} if none does
- * @param firstAlarm the earliest alarm among the hidden keys; {@link Long#MAX_VALUE} if there is none
- * @param numbered the numbered databases that have keys, in ascending order
+ * @param numbered the numbered databases that have keys, in ascending order, and then the hidden keyspace
  */
-public record SleepingKeys(int database, Digest digest, long firstExpiry, long firstAlarm, List<Counts> numbered) {
+public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden hidden, List<Counts> numbered) {
     private static final Pattern FILE_NAME = Pattern.compile("db-[0-9]{1,9}-[0-9a-f]{32}");
 
     public SleepingKeys {
@@ -37,6 +39,20 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
      */
     public record Counts(int number, long size, long bytes, long expiring, long fieldExpiring, long meanExpiry) {}
 
+    /**
+     * What must be known of the hidden keys without waking the database.
+     *
+     * @param secrets the value of {@link HiddenKeyspace#SECRETS}; empty if there is none
+     */
+    public record Hidden(long firstAlarm, Bytes secrets) {
+        public static final Hidden NONE = new Hidden(Alarms.NEVER, Bytes.EMPTY);
+
+        @Override
+        public String toString() {
+            return "first alarm at " + firstAlarm;
+        }
+    }
+
     public Counts countsOf(int number) {
         for (Counts counts : numbered) {
             if (counts.number == number) {
@@ -46,7 +62,12 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
         return new Counts(number, 0, 0, 0, 0, 0);
     }
 
-    /** The number of keys, including expired ones. */
+    /** The number of keys that clients have stored, including expired ones. */
+    public long keyCount() {
+        return size() - countsOf(HiddenKeyspace.NUMBER).size;
+    }
+
+    /** The number of keys, including expired and hidden ones. */
     public long size() {
         return sum(Counts::size);
     }
@@ -78,8 +99,9 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
      * Appends the stub.
      *
      * <pre>
-     * stub   = database:varint digest:i64 i64 firstExpiry:i64 firstAlarm:i64 count:varint counts*
+     * stub   = database:varint digest:i64 i64 firstExpiry:i64 count:varint counts* [hidden]
      * counts = number:u8 size:varint bytes:varint expiring:varint fieldExpiring:varint meanExpiry:i64
+     * hidden = firstAlarm:i64 secrets:bytes      only if the counts include the hidden keyspace
      * </pre>
      */
     public void writeTo(ByteWriter out) {
@@ -87,7 +109,6 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
         out.i64(digest.high());
         out.i64(digest.low());
         out.i64(firstExpiry);
-        out.i64(firstAlarm);
         out.varint(numbered.size());
         for (Counts counts : numbered) {
             out.u8(counts.number);
@@ -97,6 +118,14 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
             out.varint(counts.fieldExpiring);
             out.i64(counts.meanExpiry);
         }
+        if (hasHiddenKeys(numbered)) {
+            out.i64(hidden.firstAlarm);
+            out.bytes(hidden.secrets);
+        }
+    }
+
+    private static boolean hasHiddenKeys(List<Counts> numbered) {
+        return !numbered.isEmpty() && numbered.getLast().number == HiddenKeyspace.NUMBER;
     }
 
     public static SleepingKeys readFrom(ByteReader in) {
@@ -106,11 +135,12 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, long f
         }
         Digest digest = new Digest(in.i64(), in.i64());
         long firstExpiry = in.i64();
-        long firstAlarm = in.i64();
         List<Counts> numbered = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             numbered.add(new Counts(in.u8(), in.varint(), in.varint(), in.varint(), in.varint(), in.i64()));
         }
-        return new SleepingKeys((int) database, digest, firstExpiry, firstAlarm, numbered);
+        Hidden hidden =
+                hasHiddenKeys(numbered) ? new Hidden(in.i64(), in.bytes().copy()) : Hidden.NONE;
+        return new SleepingKeys((int) database, digest, firstExpiry, hidden, numbered);
     }
 }

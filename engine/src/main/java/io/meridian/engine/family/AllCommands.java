@@ -91,7 +91,7 @@ public final class AllCommands {
                             HashCommands.ALL, //
                             HyperLogLogCommands.ALL, //
                             ImportCommands.ALL, //
-                            RestoreCommands.ALL, //
+                            RestoreCommands.all(QueueCommands::pauseRestored), //
                             JsonReads.ALL, //
                             JsonUpdates.ALL, //
                             JsonWrites.ALL, //

@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -82,7 +83,7 @@ public final class AuxiliaryState {
     private final SubscriberTable subscribers;
     private final RecordTable records;
     private final OpenDatabases databases;
-    private final RestoreLocks restoreLocks = new RestoreLocks();
+    private final RestoreLocks restoreLocks;
     // By database, with no entry for a database that has nothing. Some maps are concurrent because INFO reads their
     // sizes without the lock.
     private final Map<Integer, ScriptCache> scripts = new ConcurrentSkipListMap<>();
@@ -111,12 +112,14 @@ public final class AuxiliaryState {
      * @param memory is charged for scripts and stored replies
      * @param budget decides whether scripts and users may grow
      * @param effects is notified when users change
+     * @param onServing is told of a database whose ownership or restore lock has changed
      */
-    AuxiliaryState(MemoryAccount memory, EntryBudget budget, Effects effects) {
+    AuxiliaryState(MemoryAccount memory, EntryBudget budget, Effects effects, IntConsumer onServing) {
         this.memory = memory;
         this.budget = budget;
         this.effects = effects;
-        this.ownerships = new KeyOwnerships(memory);
+        this.ownerships = new KeyOwnerships(memory, onServing);
+        this.restoreLocks = new RestoreLocks(onServing);
         this.storage = new StorageLedger(ownerships);
         this.subscribers =
                 new SubscriberTable(memory::add, database -> limitsOf(database).subscriberBytes());

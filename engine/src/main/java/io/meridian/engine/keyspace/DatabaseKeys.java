@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.keyspace;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.value.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one database in a group, with sums that follow every change. It is due at its earliest expiry. */
@@ -19,6 +23,9 @@ final class DatabaseKeys extends DueHeap.Item {
 
     /** The heap bytes of the keys and values, whether or not they are in memory. */
     long bytes;
+
+    /** The earliest alarm among the hidden keys, whether or not the group serves them. */
+    long firstAlarm = Alarms.NEVER;
 
     // The remaining fields differ between replicas.
 
@@ -90,11 +97,35 @@ final class DatabaseKeys extends DueHeap.Item {
     }
 
     void setAlarm(long millis) {
-        all.alarms.set(id, millis);
+        firstAlarm = millis;
+        all.reviewAlarm(id);
     }
 
-    long alarm() {
-        return all.alarms.of(id);
+    /** The number of hidden keys, asleep or not. */
+    long hiddenSize() {
+        SleepingKeys asleep = stub;
+        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
+        return asleep != null ? asleep.countsOf(GroupKeys.HIDDEN).size() : hidden == null ? 0 : hidden.table.size();
+    }
+
+    /** The heap bytes of the hidden keys, asleep or not. */
+    long hiddenBytes() {
+        SleepingKeys asleep = stub;
+        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
+        return asleep != null ? asleep.countsOf(GroupKeys.HIDDEN).bytes() : hidden == null ? 0 : hidden.memoryBytes();
+    }
+
+    /** A copy of the value of {@link HiddenKeyspace#SECRETS}, asleep or not; empty if there is none. */
+    Bytes secrets() {
+        SleepingKeys asleep = stub;
+        if (asleep != null) {
+            return asleep.hidden().secrets();
+        }
+        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
+        Object slot = hidden == null ? null : hidden.find(HiddenKeyspace.SECRETS);
+        return slot == null
+                ? Bytes.EMPTY
+                : ((StringValue) Slot.value(slot)).peek().copy();
     }
 
     boolean hasNoTable() {

@@ -7,6 +7,7 @@ import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -30,16 +31,20 @@ public final class Databases {
     /** In no particular order, which differs between replicas. */
     final List<DatabaseKeys> resident = new ArrayList<>();
 
+    /** Only of the databases whose hidden keys the group serves now. */
     final Alarms alarms;
+
     final Residency residency;
     private final GroupKeys.Common common;
     private final OutboundKeys.Tracker outbound;
     private final MemoryAccount memory;
+    private final AuxiliaryState auxiliary;
     private long size;
 
     Databases(GroupKeys group, GroupKeys.Common common, MemoryAccount memory) {
         this.common = common;
         this.memory = memory;
+        this.auxiliary = group.auxiliary();
         this.alarms = new Alarms(group.effects()::alarmsChanged);
         this.outbound = group.outboundKeys();
         this.residency = new Residency(group, this, common.hash());
@@ -181,6 +186,38 @@ public final class Databases {
             }
         });
         return new KeysSnapshot(parts, sleepers, kept);
+    }
+
+    /** Lists a database's earliest alarm, unless this is not its main group or a backup is being restored into it. */
+    void reviewAlarm(int id) {
+        DatabaseKeys database = byId.get(id);
+        boolean isServed = isMain(id) && !auxiliary.restoreLocks().isHeld(id);
+        alarms.set(id, database != null && isServed ? database.firstAlarm : Alarms.NEVER);
+    }
+
+    /** Whether this is a database's main group, whose hidden keys are the valid ones. */
+    public boolean isMain(int id) {
+        KeyOwnership partial = auxiliary.ownerships().partial(id);
+        return partial == null || partial.isMain();
+    }
+
+    /** The number of keys that a database's clients have stored here, including expired ones. */
+    public long keyCount(int id) {
+        DatabaseKeys database = byId.get(id);
+        return database == null ? 0 : database.size - database.hiddenSize();
+    }
+
+    /** The sum of {@link #keyCount(int)} over all databases, each of which it visits. */
+    public long keyCount() {
+        long[] sum = {0};
+        forEach(id -> sum[0] += keyCount(id));
+        return sum[0];
+    }
+
+    /** The part of a database's heap bytes that its hidden keys take, and that no eviction frees. */
+    public long hiddenBytes(int id) {
+        DatabaseKeys database = byId.get(id);
+        return database == null ? 0 : database.hiddenBytes();
     }
 
     void count(long moreKeys, long moreBytes) {

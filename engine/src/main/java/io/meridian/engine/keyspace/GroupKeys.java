@@ -18,6 +18,7 @@ import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.script.ScriptBudget;
@@ -39,7 +40,7 @@ public final class GroupKeys {
     public static final int NUMBERS = 16;
 
     /** The number of the hidden keyspace, which no client can select. It is in the database's main group. */
-    public static final int HIDDEN = NUMBERS;
+    public static final int HIDDEN = HiddenKeyspace.NUMBER;
 
     /** The number of key tables in a database: the numbered databases and the hidden keyspace. */
     static final int TABLES = HIDDEN + 1;
@@ -59,7 +60,8 @@ public final class GroupKeys {
     private final EntryBudget budget = new EntryBudget(memory, useClock);
     private final Effects effects = new Effects();
     private final NumberedKeys empty;
-    private final AuxiliaryState auxiliary = new AuxiliaryState(memory, budget, effects);
+    private final AuxiliaryState auxiliary =
+            new AuxiliaryState(memory, budget, effects, id -> databases().reviewAlarm(id));
     private final KeyOwnerships ownerships = auxiliary.ownerships();
     private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
     private final Databases databases;
@@ -402,7 +404,7 @@ public final class GroupKeys {
         return partialOwnership == null || partialOwnership.serves(key);
     }
 
-    /** The number of a database's keys here, including expired keys and keys that the group does not serve. */
+    /** The number of a database's keys here, including expired and hidden ones and those that are not served. */
     public long size(int database) {
         DatabaseKeys keys = databases.find(database);
         return keys == null ? 0 : keys.size;
@@ -506,14 +508,12 @@ public final class GroupKeys {
         }
     }
 
-    /** Like {@link #clear} for all numbered databases, without waking the database. */
+    /** Like {@link #clear} for all numbered databases and the hidden keyspace, without waking the database. */
     void clearAll(int database) {
         SleepingKeys stub = residency().stubOf(database);
-        for (int number = 0; number < NUMBERS; number++) {
-            if ((stub == null
-                            ? inMemory(database, number).table.size()
-                            : stub.countsOf(number).size())
-                    > 0) {
+        for (int number = 0; number < TABLES; number++) {
+            NumberedKeys held = inMemory(database, number);
+            if ((stub == null ? held.table.size() : stub.countsOf(number).size()) > 0) {
                 recordFlush(database, number);
             }
         }
@@ -547,8 +547,10 @@ public final class GroupKeys {
     }
 
     private void recordFlush(int database, int number) {
-        removals.flushed(database, number, version);
-        effects.flushed(database, number);
+        if (number != HIDDEN) {
+            removals.flushed(database, number, version);
+            effects.flushed(database, number);
+        }
         ownerships.onFlush(database);
         outboundKeys.onFlush(database);
     }

@@ -3,17 +3,21 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
+import io.meridian.engine.ordered.Table;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keyspace for one command. Its keys never expire, and cause no keyspace notifications. */
 final class HiddenKeys implements HiddenKeyspace {
     /** The work units of one lookup or change. */
     private static final int ACCESS_WORK_UNITS = 4;
+
+    /** Present while only some of the hidden keys have arrived from another group. */
+    static final Bytes INCOMPLETE = Bytes.of(new byte[] {(byte) Table.INCOMPLETE_TAG});
 
     private final NumberedView view;
     private final GroupKeys group;
@@ -30,13 +34,27 @@ final class HiddenKeys implements HiddenKeyspace {
 
     /** Builds the index of the hidden keys in a table. */
     static SortedIndex indexOf(KeyTable table) {
-        List<Object> slots = new ArrayList<>();
+        Object[] slots = new Object[Math.toIntExact(table.size())];
         KeyTable.Cursor cursor = table.cursorFrom(0);
-        while (cursor.advance()) {
-            slots.add(cursor.slot());
+        for (int i = 0; cursor.advance(); i++) {
+            slots[i] = cursor.slot();
         }
-        slots.sort(Slot::compareKeys);
-        return new SortedIndex(Slot::compareKey, slots);
+        KeySort.sort(slots, Slot::key);
+        return new SortedIndex(Slot::compareKey, Arrays.asList(slots));
+    }
+
+    /** Runs an action that removes all hidden keys, and then puts the secrets back if this is the main group. */
+    static void keepingSecrets(GroupKeys group, int database, long version, Runnable removal) {
+        DatabaseKeys before = group.databases().find(database);
+        Bytes secrets = before == null ? Bytes.EMPTY : before.secrets();
+        removal.run();
+        if (!secrets.isEmpty() && group.databases().isMain(database)) {
+            group.atToChange(database, GroupKeys.HIDDEN).put(SECRETS, slotOf(SECRETS, secrets, version));
+        }
+    }
+
+    static Object slotOf(Bytes key, Bytes value, long version) {
+        return Slot.of(key, new StringValue(value), KeyspaceView.NEVER, version);
     }
 
     private NumberedKeys table() {
@@ -65,8 +83,7 @@ final class HiddenKeys implements HiddenKeyspace {
     public @Nullable Bytes put(Bytes key, Bytes value) {
         requireMutation();
         view.chargeWork(ACCESS_WORK_UNITS + value.length() / Value.BYTES_PER_WORK_UNIT);
-        Object slot = Slot.of(key, new StringValue(value), KeyspaceView.NEVER, version);
-        return valueOf(group.atToChange(view.database, GroupKeys.HIDDEN).put(key, slot));
+        return valueOf(group.atToChange(view.database, GroupKeys.HIDDEN).put(key, slotOf(key, value, version)));
     }
 
     @Override
@@ -107,6 +124,11 @@ final class HiddenKeys implements HiddenKeyspace {
     @Override
     public boolean isOverdrawn() {
         return version != 0 && group.budget().isOverdrawn();
+    }
+
+    @Override
+    public boolean isOutOfTime() {
+        return version != 0 && group.scriptWork().isExhausted();
     }
 
     @Override

@@ -225,13 +225,14 @@ public final class KeysLoader {
                     numbered.table.size() + " keys loaded, but the declared total is " + numbered.size);
         }
         KeyTable keys = numbered.table.build();
+        boolean isHidden = numbered.number == GroupKeys.HIDDEN;
         into.accept(new Table(
                 numbered.database,
                 numbered.number,
                 keys,
                 new ExpiryIndex(Slot::expiry, numbered.expiries),
                 new ExpiryIndex(Slot::nextFieldExpiry, numbered.fieldExpiries),
-                numbered.number == GroupKeys.HIDDEN ? HiddenKeys.indexOf(keys) : null,
-                numbered.bytes));
+                isHidden ? HiddenKeys.indexOf(keys) : null,
+                numbered.bytes + (isHidden ? keys.size() * SortedIndex.ITEM_BYTES : 0)));
     }
 }

@@ -149,7 +149,7 @@ public interface Keyspace extends KeyspaceView {
     /** The steps that open and drop managed databases, and change the cluster's records. */
     DatabaseSteps databaseSteps();
 
-    /** Removes all of the database's keys and functions without waking it, and ends any import into it. */
+    /** Removes the database's functions and all keys but its secrets, without waking it, and ends any import. */
     void clearForRestore();
 
     /** Has clients that are blocked on any of the database's keys look at them again. */

@@ -175,7 +175,10 @@ public interface KeyspaceView {
     /** The database's hidden keys, which only its main group has. A mutation may change them. */
     HiddenKeyspace hiddenKeys();
 
-    /** The earliest alarm of each of the group's databases, for reading only. It wakes none. */
+    /** The heap bytes of the database's hidden keys. It does not wake the database. */
+    long hiddenBytes();
+
+    /** The earliest alarm of each database whose hidden keys the group serves, for reading only. It wakes none. */
     Alarms alarms();
 
     /** See {@link AuxiliaryState#chargedBytes}. */

@@ -85,21 +85,25 @@ public final class MoveSteps {
         long tag = Integer.toUnsignedLong((int) now.sweptTo());
         if (!now.servesAny()) {
             keys.databases().dropAll(database);
-            number = GroupKeys.TABLES;
+            number = GroupKeys.NUMBERS;
         }
-        while (number < GroupKeys.TABLES && keys.at(database, number).table.size() == 0) {
+        while (number < GroupKeys.NUMBERS && keys.at(database, number).table.size() == 0) {
             keys.drop(database, number++);
             tag = 0;
         }
-        if (number == GroupKeys.TABLES) {
+        if (number == GroupKeys.NUMBERS) {
+            long foreignBytes = now.isMain() ? 0 : keys.databases().hiddenBytes(database);
+            if (foreignBytes > 0) {
+                keys.drop(database, GroupKeys.HIDDEN);
+                storage.removedForeign(database, foreignBytes, keys.wallSecond(nowMillis));
+            }
             keys.auxiliary().drop(database, !now.isMain(), !now.servesAny());
             return put(now.swept(Stage.SETTLED, 0));
         }
         NumberedKeys held = keys.at(database, number);
-        boolean isHidden = number == GroupKeys.HIDDEN;
         List<Bytes> foreignKeys = new ArrayList<>();
         long next = held.visitFrom(tag, SWEPT_KEYS, slot -> {
-            if (isHidden ? !now.isMain() : !now.serves(Slot.key(slot))) {
+            if (!now.serves(Slot.key(slot))) {
                 foreignKeys.add(Slot.key(slot));
             }
             return 1;
@@ -157,7 +161,17 @@ public final class MoveSteps {
         keys.effects().usersChanged(database);
         storage.startServing(database, keys.wallSecond(nowMillis));
         keys.residency().arrived(database);
-        return put(now.at(Stage.SETTLED, next, next));
+        KeyOwnership serving = put(now.at(Stage.SETTLED, next, next));
+        if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
+            // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.
+            HiddenKeys.keepingSecrets(keys, database, version, () -> keys.drop(database, GroupKeys.HIDDEN));
+        }
+        return serving;
+    }
+
+    private boolean hasIncompleteHiddenKeys() {
+        return keys.databases().hiddenBytes(database) > 0
+                && keys.at(database, GroupKeys.HIDDEN).find(HiddenKeys.INCOMPLETE) != null;
     }
 
     private KeyOwnership ownership() {

@@ -54,7 +54,7 @@ final class NumberedKeys {
      * @param expiries the slots with a key expiry
      * @param fieldExpiries the slots with field expiries
      * @param owner the database, which counts later changes
-     * @param bytes the heap bytes of all slots
+     * @param bytes the heap bytes of all slots, and of the index
      */
     NumberedKeys(
             KeyTable table,
@@ -248,7 +248,8 @@ final class NumberedKeys {
         }
     }
 
-    private void count(long moreKeys, long moreBytes) {
+    private void count(long moreKeys, long slotBytes) {
+        long moreBytes = index == null ? slotBytes : slotBytes + moreKeys * SortedIndex.ITEM_BYTES;
         bytes += moreBytes;
         owner.count(moreKeys, moreBytes);
     }

@@ -263,7 +263,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clearForRestore() {
-        keys.clearAll(database);
+        HiddenKeys.keepingSecrets(keys, database, version, () -> keys.clearAll(database));
         keys.auxiliary().scriptsToChange(database).libraries().clear();
         keys.auxiliary().importProgress(database, ImportProgress.NONE);
     }

@@ -246,6 +246,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public long hiddenBytes() {
+        return keys.databases().hiddenBytes(database);
+    }
+
+    @Override
     public Alarms alarms() {
         return keys.databases().alarms;
     }
@@ -295,7 +300,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public GroupUsage usageOf(int id, long firstDay, long lastDay) {
-        return keys.auxiliary().usageOf(id, keys.size(id), keys.wallSecond(nowMillis()), firstDay, lastDay);
+        return keys.auxiliary()
+                .usageOf(id, keys.databases().keyCount(id), keys.wallSecond(nowMillis()), firstDay, lastDay);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
@@ -47,10 +48,12 @@ public final class OutboundKeys {
     private final Layout from;
     private final Layout to;
     private final String target;
+    private final int initialLevel;
     // In order of first change.
     private final Set<Effects.Name> changed = new LinkedHashSet<>();
     private long changedBytes;
     private boolean hasTakenChanged;
+    private boolean hasTakenHidden;
     // The scan position.
     private int number;
     private long tag;
@@ -65,6 +68,7 @@ public final class OutboundKeys {
         private long bytes;
         private Bytes largest = Bytes.EMPTY;
         private long largestBytes;
+        private boolean hasFirstHidden;
 
         private Batch(long aheadMillis) {
             this.aheadMillis = aheadMillis;
@@ -75,7 +79,8 @@ public final class OutboundKeys {
             items.add(out -> MovedBatch.write(out, number, frozen));
             long size = Slot.memoryBytes(slot);
             bytes += size;
-            if (size > largestBytes) {
+            // The name is shown to operators, and that of a hidden key means nothing to them.
+            if (size > largestBytes && number != GroupKeys.HIDDEN) {
                 largest = Slot.key(frozen);
                 largestBytes = size;
             }
@@ -111,6 +116,9 @@ public final class OutboundKeys {
         /** Serializes the batch in the format of {@link MovedBatch}; needs no lock. */
         public void writeTo(ByteWriter out) {
             out.varint(aheadMillis);
+            if (hasFirstHidden) {
+                MovedBatch.write(out, GroupKeys.HIDDEN, HiddenKeys.slotOf(HiddenKeys.INCOMPLETE, Bytes.EMPTY, 1));
+            }
             items.forEach(item -> item.accept(out));
         }
     }
@@ -121,6 +129,7 @@ public final class OutboundKeys {
         this.from = from;
         this.to = to;
         this.target = target;
+        this.initialLevel = keys.featureLevel();
     }
 
     int database() {
@@ -128,11 +137,27 @@ public final class OutboundKeys {
     }
 
     private boolean leaves(int keyNumber, Bytes key) {
-        return (keyNumber == GroupKeys.HIDDEN ? to.main() : to.groupOf(key)).equals(target);
+        return keyNumber == GroupKeys.HIDDEN ? movesMain() : to.groupOf(key).equals(target);
+    }
+
+    private boolean movesMain() {
+        return !from.main().equals(to.main());
+    }
+
+    private long take(Batch batch, int keyNumber, Object slot) {
+        if (keyNumber == GroupKeys.HIDDEN && !hasTakenHidden) {
+            hasTakenHidden = true;
+            batch.hasFirstHidden = true;
+        }
+        return batch.add(keyNumber, slot);
     }
 
     /** Records that a key is about to be changed or removed. */
     void beforeChange(int keyNumber, int keyTag, Bytes key) {
+        if (keyNumber == GroupKeys.HIDDEN && initialLevel < FeatureLevels.LEVEL_3 && movesMain()) {
+            // The target's nodes may be too old to read hidden keys. The next attempt compares the levels.
+            fail("the group's feature level has risen");
+        }
         boolean isRead = keyNumber < number || (keyNumber == number && Integer.toUnsignedLong(keyTag) < tag);
         if (isRead
                 && failure.isEmpty()
@@ -159,7 +184,7 @@ public final class OutboundKeys {
 
     /** Whether the initial scan is complete. */
     public boolean isScanComplete() {
-        return number == GroupKeys.TABLES;
+        return number == (movesMain() ? GroupKeys.TABLES : GroupKeys.NUMBERS);
     }
 
     /** Takes the next batch of the scan, which may be empty, or a batch of changed keys if many have piled up. */
@@ -175,7 +200,7 @@ public final class OutboundKeys {
                 .visitFrom(
                         tag,
                         BATCH_BYTES,
-                        slot -> leaves(walked, Slot.key(slot)) ? batch.add(walked, slot) : SKIPPED_KEY_BYTES);
+                        slot -> leaves(walked, Slot.key(slot)) ? take(batch, walked, slot) : SKIPPED_KEY_BYTES);
         if (tag == KeyTable.TAG_END) {
             number++;
             tag = 0;
@@ -196,7 +221,7 @@ public final class OutboundKeys {
             names.remove();
             changedBytes -= NAME_BYTES + name.key().length();
             Object slot = keys.at(database, name.number()).find(name.key());
-            batch.add(name.number(), slot == null ? KeyEntry.absent(name.key()) : slot);
+            take(batch, name.number(), slot == null ? KeyEntry.absent(name.key()) : slot);
         }
         return batch;
     }
@@ -224,7 +249,10 @@ public final class OutboundKeys {
                     .find(database)
                     .ifPresent(history -> batch.add(MovedBatch.STORAGE, history.copy()::writeTo));
         }
-        if (!from.main().equals(to.main())) {
+        if (hasLeft && hasTakenHidden && isScanComplete() && changed.isEmpty()) {
+            batch.add(GroupKeys.HIDDEN, KeyEntry.absent(HiddenKeys.INCOMPLETE));
+        }
+        if (movesMain()) {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
             UsageByDay usage = auxiliary.usage(database).copy();
             batch.add(MovedBatch.USAGE, usage::writeTo);
@@ -236,7 +264,7 @@ public final class OutboundKeys {
         DatabaseCopy copy = auxiliary.databases().find(database);
         if (copy != null) {
             batch.add(MovedBatch.RECORD, out -> {
-                out.u8(from.main().equals(to.main()) ? 0 : 1);
+                out.u8(movesMain() ? 1 : 0);
                 copy.writeTo(out);
             });
         }

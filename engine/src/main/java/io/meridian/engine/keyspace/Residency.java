@@ -205,7 +205,7 @@ public final class Residency {
         private final long changes;
         private final long bytes;
         private final long firstExpiry;
-        private final long firstAlarm;
+        private final SleepingKeys.Hidden hidden;
         private final @Nullable SleepingKeys file;
         private final List<SleepingKeys.Counts> counts = new ArrayList<>();
         private final KeysSnapshot keys;
@@ -215,7 +215,7 @@ public final class Residency {
             this.changes = database.changes;
             this.bytes = database.bytes;
             this.firstExpiry = database.dueMillis();
-            this.firstAlarm = database.alarm();
+            this.hidden = new SleepingKeys.Hidden(database.firstAlarm, database.secrets());
             this.file = database.file;
             List<SnapshotPart> parts = new ArrayList<>();
             KeysSnapshot.RetainedBytes none = new KeysSnapshot.RetainedBytes();
@@ -263,7 +263,7 @@ public final class Residency {
 
         /** The stub, given the digest of all keys. Needs no lock. */
         public SleepingKeys stub(Digest digest) {
-            return new SleepingKeys(database.id, digest, firstExpiry, firstAlarm, counts);
+            return new SleepingKeys(database.id, digest, firstExpiry, hidden, counts);
         }
     }
 
@@ -303,7 +303,7 @@ public final class Residency {
         }
         DatabaseKeys database = databases.findOrAdd(stub.database());
         database.count(stub.size(), stub.bytes());
-        database.setAlarm(stub.firstAlarm());
+        database.setAlarm(stub.hidden().firstAlarm());
         replaceWithStub(database, stub);
     }
 

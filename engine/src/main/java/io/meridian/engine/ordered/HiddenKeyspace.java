@@ -6,6 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keys as one command sees them. Only a mutation may call the methods that change something. */
 public interface HiddenKeyspace {
+    /** Its number among a database's key tables, in snapshots and moves. No client can select it. */
+    int NUMBER = 16;
+
+    /**
+     * The key of the database's secrets. They belong to the database and not to its data, so a backup of one database
+     * lacks them, and its restore keeps them.
+     */
+    Bytes SECRETS = Bytes.of(new byte[] {Table.SECRETS_TAG});
+
     /** A key and its value. Neither ever changes, so both stay valid after the group's lock is released. */
     record Entry(Bytes key, Bytes value) {}
 
@@ -39,6 +48,9 @@ public interface HiddenKeyspace {
 
     /** Whether the database is far over that limit, so that even work that has begun must not add more. */
     boolean isOverdrawn();
+
+    /** Whether the database has used up its time budget, so that writes which can wait must be refused. */
+    boolean isOutOfTime();
 
     /** Reserves memory that the command will take beyond its own arguments, or throws OOM. */
     void reserve(long bytes);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyOwnerships {
     private final MemoryAccount memory;
+    private final IntConsumer onChange;
     // Copy-on-write, because other threads read it.
     private SortedMap<Integer, KeyOwnership> all = Collections.emptySortedMap();
     // Set only if the group does not serve all keys. Every key access checks it.
@@ -30,8 +32,14 @@ public final class KeyOwnerships {
     // The chunks of a partly received batch, by database.
     private final TreeMap<Integer, List<Bytes>> chunks = new TreeMap<>();
 
-    /** @param memory is charged for buffered chunks */
-    public KeyOwnerships(MemoryAccount memory) {
+    /**
+     * Creates ownerships without any moved database.
+     *
+     * @param memory is charged for buffered chunks
+     * @param onChange is told of a database after {@link #put}
+     */
+    public KeyOwnerships(MemoryAccount memory, IntConsumer onChange) {
+        this.onChange = onChange;
         this.memory = memory;
     }
 
@@ -63,6 +71,7 @@ public final class KeyOwnerships {
         if (now.stage() != KeyOwnership.Stage.ARRIVING) {
             var _ = takeChunks(database);
         }
+        onChange.accept(database);
     }
 
     /** Forgets a deleted database. */

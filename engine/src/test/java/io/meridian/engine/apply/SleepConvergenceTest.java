@@ -17,6 +17,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.family.queue.QueueTraffic;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -26,7 +27,9 @@ import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -48,6 +51,7 @@ class SleepConvergenceTest {
     private GroupState awake = new GroupState(AllCommands.TABLE);
     private Random random = new Random(0);
     private Draw draw = new Draw(0);
+    private final Map<Integer, QueueTraffic> queues = new HashMap<>();
     private String context = "";
     private long sequence;
     private long millis = 1_700_000_000_000L;
@@ -74,6 +78,11 @@ class SleepConvergenceTest {
                 moveAwayAndBack(database(), random.nextBoolean());
             }
             apply(entry());
+            if (step % 5 == 0) {
+                int withQueue = database();
+                queues.computeIfAbsent(withQueue, id -> new QueueTraffic(seed + id))
+                        .step(line -> run(withQueue, line));
+            }
             SleepingReplica replica = sleepers.get(random.nextInt(sleepers.size()));
             if (random.nextInt(40) == 0) {
                 replica.restart();
@@ -127,6 +136,9 @@ class SleepConvergenceTest {
         for (int database : DATABASES) {
             counters.add(state.memoryBytes(database));
             counters.add(state.size(database));
+            counters.add(state.databases().keyCount(database));
+            counters.add(state.databases().hiddenBytes(database));
+            counters.add(state.view(database, 0, 0, 0).alarms().of(database));
         }
         return counters;
     }
@@ -213,8 +225,11 @@ class SleepConvergenceTest {
             outbound.takeNext().writeTo(out);
             batches.add(out.toBytes());
         }
-        outbound.close();
         step(database, Step.LEAVE, away);
+        ByteWriter last = new ByteWriter(64);
+        outbound.takeAuxiliaryState(millis).writeTo(last);
+        batches.add(last.toBytes());
+        outbound.close();
         step(database, Step.ADOPT, away);
         sweep(database, away);
         step(database, Step.EXPECT, away);
@@ -239,11 +254,13 @@ class SleepConvergenceTest {
         run(database, MoveCommands.line(step, HERE, known == null ? 0 : known.revision(), layout));
     }
 
-    private void run(int database, Args line) {
+    private Reply run(int database, Args line) {
         CommandBatch batch = newBatch();
         Batches.write(batch, database, 0, line);
         writer.begin(++millis, 1);
         writer.add(batch);
-        assertThat(apply(writer.finish()).getFirst()).as(context).isNotInstanceOf(Reply.Failure.class);
+        Reply reply = apply(writer.finish()).getFirst();
+        assertThat(reply).as(context).isNotInstanceOf(Reply.Failure.class);
+        return reply;
     }
 }

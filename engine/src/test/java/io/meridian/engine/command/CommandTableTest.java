@@ -101,6 +101,7 @@ class CommandTableTest {
                         "MERIDIAN|IMPORT-BEGIN",
                         "MERIDIAN|IMPORT-END",
                         "MERIDIAN|MOVE",
+                        "MERIDIAN|QUEUE-REMOVE",
                         "MERIDIAN|RECORD-RELEASE",
                         "MERIDIAN|DATABASE-DROP",
                         "MERIDIAN|DATABASE-UPDATE",

@@ -76,7 +76,10 @@ public final class BackupEndpoints {
             String state,
 
             @Doc("Why it has failed, or why a pending one makes no progress.") @Nullable
-            String error) {}
+            String error,
+
+            @Doc("How many undelivered messages the replaced queue had; -1 if it could not be read.")
+            long discardedMessages) {}
 
     public BackupEndpoints(DatabaseLookup lookup, ManagedDatabases databases, DatabaseBackups backups) {
         this.lookup = lookup;
@@ -197,6 +200,9 @@ public final class BackupEndpoints {
             throw ApiErrors.conflict("the restore has failed, and changed nothing: " + restore.getError());
         }
         call.responseHeader("Meridian-State", wordOf(restore.getState()));
+        if (restore.getDiscardedMessages() != 0) {
+            call.responseHeader("Meridian-Discarded-Messages", Long.toString(restore.getDiscardedMessages()));
+        }
     }
 
     private Restore lastRestore(ApiCall call) {
@@ -206,7 +212,8 @@ public final class BackupEndpoints {
                 restore.getBackup().getId(),
                 TimeUnit.MILLISECONDS.toSeconds(restore.getRequestedMillis()),
                 wordOf(restore.getState()),
-                restore.getError().isEmpty() ? null : restore.getError());
+                restore.getError().isEmpty() ? null : restore.getError(),
+                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getDiscardedMessages());
     }
 
     private void delete(ApiCall call) {

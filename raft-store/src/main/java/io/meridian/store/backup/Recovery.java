@@ -8,11 +8,13 @@ import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.family.queue.QueueCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +56,32 @@ public final class Recovery {
             boolean isGoalInGap,
             Optional<String> damage)
             implements Closeable {
+        /**
+         * Resets the state for its new group, and pauses the queues in it. Sleeping databases that have one wake.
+         *
+         * @return how many queues it has paused
+         */
+        public int prepareRestore() throws IOException {
+            // First, because it decides which group has the queue of a database that was moving.
+            state.resetForRestore();
+            List<Integer> withQueue = new ArrayList<>();
+            state.databases().forEach(id -> {
+                if (state.databases().hiddenBytes(id) > 0 && state.databases().isMain(id)) {
+                    withQueue.add(id);
+                }
+            });
+            int paused = 0;
+            try {
+                for (int database : withQueue) {
+                    paused += state.changeRestored(database, QueueCommands::pauseRestored) ? 1 : 0;
+                    sleepers.afterEntry(state);
+                }
+            } catch (UncheckedIOException failed) {
+                throw failed.getCause();
+            }
+            return paused;
+        }
+
         @Override
         public void close() throws IOException {
             sleepers.close();

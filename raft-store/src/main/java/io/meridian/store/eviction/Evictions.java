@@ -150,7 +150,7 @@ public final class Evictions {
             written.put(database, CHECKS_AFTER_WRITE);
         }
         long used = group.usedBytes(database);
-        long evictable = group.memoryBytes(database);
+        long evictable = evictableBytes(group, database);
         long left = memory.freeBytesFor(database, used, freeBytes());
         long slack = memory.slackOf(database);
         // A write that would not fit even into an empty database must not evict all other keys.
@@ -195,6 +195,10 @@ public final class Evictions {
             }
         }
         return !canEvict || left + slack >= bytes;
+    }
+
+    private static long evictableBytes(GroupState group, int database) {
+        return group.memoryBytes(database) - group.databases().hiddenBytes(database);
     }
 
     private static boolean hasVictims(GroupState group, int database, EvictionPolicy policy) {
@@ -260,7 +264,7 @@ public final class Evictions {
         long max = roundBytesMax;
         for (int database : examined) {
             EvictionPolicy policy = memory.rules().policyOf(database);
-            long used = policy.evicts() ? group.memoryBytes(database) : 0;
+            long used = policy.evicts() ? evictableBytes(group, database) : 0;
             if (used > 0) {
                 long left = memory.freeBytesFor(database, group.usedBytes(database), freeBytes());
                 max = Math.min(max, admittedImmediately(group, left, memory.slackOf(database)));

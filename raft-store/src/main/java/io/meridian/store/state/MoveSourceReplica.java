@@ -60,7 +60,7 @@ public final class MoveSourceReplica {
 
     /** The number of the database's keys in this group, whether or not the group serves them. */
     public long size(int database) {
-        return state.read(group -> group.size(database));
+        return state.read(group -> group.databases().keyCount(database));
     }
 
     /** The memory left for keys and values on the group's fullest node, in bytes; negative if it is over its limit. */

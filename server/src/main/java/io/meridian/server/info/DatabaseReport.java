@@ -61,7 +61,7 @@ record DatabaseReport(int id, List<Numbered> numbered, Scripts scripts, long aux
 
         client.readCounters(view -> {
             scripts[0] = Scripts.of(view.scripts());
-            auxiliaryBytes[0] += view.auxiliaryBytes();
+            auxiliaryBytes[0] += view.auxiliaryBytes() + view.hiddenBytes();
             for (int number = 0; number < GroupKeys.NUMBERS; number++) {
                 KeyspaceView keys = view.numbered(number);
                 all.merge(

@@ -102,7 +102,7 @@ final class SleepOperations {
                 table.add(
                         catalog.find(stub.database()).map(Database::name).orElse("#" + stub.database()),
                         replica.group(),
-                        stub.size(),
+                        stub.keyCount(),
                         stub.bytes(),
                         replica.sleep().repair().problemOf(stub.database()).orElse(Table.NONE));
             }

@@ -8,6 +8,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.ValueCheck;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.store.backup.GroupFiles;
@@ -48,7 +49,10 @@ final class BackupStorage implements AutoCloseable {
     private final String cluster;
     private final String node;
 
-    /** Receives the commands that load a backup. The arguments are valid only during the call. */
+    /**
+     * Receives the commands that load a backup, as {@code RestoreCommands.loadLine} takes them. The arguments are valid
+     * only during the call.
+     */
     @FunctionalInterface
     interface Commands {
         void accept(int number, List<Bytes> args);
@@ -192,6 +196,11 @@ final class BackupStorage implements AutoCloseable {
             @Override
             public void line(int number, List<Bytes> args) {
                 commands.accept(number, args);
+            }
+
+            @Override
+            public void hidden(Bytes key, Bytes value) {
+                commands.accept(HiddenKeyspace.NUMBER, List.of(key, value));
             }
 
             @Override

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.backup.database;
 
+import io.meridian.control.common.ControlException;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.family.dump.RestoreCommands;
+import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.RestoreOperations;
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
@@ -17,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to finish a database's pending restore, from wherever its groups are. Attempts may overlap.
@@ -25,6 +34,11 @@ import java.util.stream.LongStream;
  * the outcome: it is both the first to be emptied and the first to be cancelled, and accepts only one of the two.
  */
 final class RestoreAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreAttempt.class);
+
+    /** See {@link RestoreRecord#getDiscardedMessages}. */
+    private static final long UNKNOWN = -1;
+
     /** A database that evicts exceeds its limit by up to 1/N. */
     private static final int SLACK_DIVISOR = 32;
 
@@ -71,6 +85,9 @@ final class RestoreAttempt {
                         current.getError().isEmpty() ? "the restore was interrupted" : current.getError());
             }
             verify();
+            if (locks.values().stream().noneMatch(RestoreLock::isHeld)) {
+                recordDiscardedMessages();
+            }
         }
         // Once clients may have been admitted, a group without a trace of this restore may have their later writes.
         if (!current.getIsLoaded() && !current.getIsRecovered()) {
@@ -140,6 +157,41 @@ final class RestoreAttempt {
         backup.getPartsList().forEach(part -> context.storage().read(backup, part, (_, _) -> {}));
     }
 
+    /** The backup's queue replaces the database's, whose owner must learn what that has cost. */
+    private void recordDiscardedMessages() {
+        long count = countUnfinishedMessages();
+        if (count != job.getDiscardedMessages()) {
+            update(restore -> restore.setDiscardedMessages(count));
+            LOG.warn(
+                    "the restore into database #{} replaces a queue with {} undelivered messages",
+                    database,
+                    count == UNKNOWN ? "an unknown number of" : count);
+        }
+    }
+
+    private long countUnfinishedMessages() {
+        long[] queueBytes = {0};
+        main.readCounters(database, keys -> {
+            queueBytes[0] = keys.hiddenBytes();
+            return Reply.OK;
+        });
+        if (queueBytes[0] == 0) {
+            return 0;
+        }
+        RestoreOperations.CountUnfinished count = new RestoreOperations.CountUnfinished();
+        try {
+            return QueueCommands.resultOf(
+                    count,
+                    context.groups()
+                            .read(layout.main(), database, QueueCommands.lineOf(count, QueueLimits.INITIAL))
+                            .reply());
+        } catch (CommandException | ControlException unreadable) {
+            // A database that cannot wake is a reason to restore it.
+            LOG.debug("the queue of database #{} cannot be read", database, unreadable);
+            return UNKNOWN;
+        }
+    }
+
     private RestoreLock lock(String group, RestoreLock seen) {
         RestoreLock lock = seen.id() == id && seen.stage() != Stage.CANCELLED
                 ? seen
@@ -168,10 +220,11 @@ final class RestoreAttempt {
         for (BackupPartRecord part : job.getBackup().getPartsList()) {
             context.storage().read(job.getBackup(), part, (number, args) -> {
                 // Every group has the functions. Each other command names its key first.
-                if (args.getFirst().isWord("FUNCTION")) {
+                boolean isHidden = number == HiddenKeyspace.NUMBER;
+                if (!isHidden && args.getFirst().isWord("FUNCTION")) {
                     loaders.values().forEach(loader -> loader.add(number, args));
                 } else {
-                    Optional.ofNullable(loaders.get(layout.groupOf(args.get(1))))
+                    Optional.ofNullable(loaders.get(isHidden ? layout.main() : layout.groupOf(args.get(1))))
                             .ifPresent(loader -> loader.add(number, args));
                 }
             });

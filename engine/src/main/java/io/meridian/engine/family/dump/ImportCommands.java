@@ -29,6 +29,7 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -138,7 +139,7 @@ public final class ImportCommands {
                 return Reply.Int.of(progress.commands());
             }
             execution.limitTo(rights, Optional.empty());
-            Reply replayed = replay(execution, lines);
+            Reply replayed = replay(execution, lines, importing::replay);
             if (!(replayed instanceof Reply.Int(long count))) {
                 return replayed;
             }
@@ -148,12 +149,12 @@ public final class ImportCommands {
     }
 
     /** Runs the first commands of a batch, and returns how many; or the error, if the very first one fails. */
-    static Reply replay(Execution execution, Bytes lines) {
+    static Reply replay(Execution execution, Bytes lines, BiFunction<Integer, Args, Reply> run) {
         long applied = 0;
         long workBefore = execution.workUnits();
         ImportBatch next = new ImportBatch(lines);
         while (execution.workUnits() - workBefore <= WORK_UNITS_MAX && next.advance()) {
-            if (execution.importing().replay(next.number(), next.line()) instanceof Reply.Failure refusal) {
+            if (run.apply(next.number(), next.line()) instanceof Reply.Failure refusal) {
                 return applied == 0 ? refusal : Reply.Int.of(applied);
             }
             applied++;

@@ -7,11 +7,13 @@ import io.meridian.engine.Numbers;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ExpiryOption;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.rdb.RdbFile;
 import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.script.FunctionLibraries.Library;
 import io.meridian.engine.value.Value;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -29,6 +31,11 @@ public final class RdbExport {
 
     /** The highest RDB version that any value needs: Redis 7.4. */
     private static final int VERSION_MAX = 12;
+
+    /**
+     * The name of the auxiliary field that holds one hidden key, as {@code featureLevel:varint key:bytes value:bytes}.
+     */
+    static final String HIDDEN_FIELD = "meridian-hidden";
 
     private final Layout layout;
     private final ByteWriter out;
@@ -57,25 +64,37 @@ public final class RdbExport {
      * @param to receives the output, in a buffer that is reused
      */
     public void write(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
-        writeKeys(group, cursor, advance, to);
+        writeKeys(group, cursor, advance, to, (_, _) -> {});
         if (group.equals(layout.groups().getLast())) {
             out.u8(RdbFile.EOF);
             flush(out);
         }
     }
 
-    /** Like {@link #write}, but as a complete file of its own, with the highest version and without a checksum. */
+    /**
+     * Like {@link #write}, but as a complete file of its own, with the highest version and without a checksum. The main
+     * group's file also has the hidden keys, except the secrets.
+     */
     public void writeFile(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
         sink = to;
         Bytes head = RdbFile.head(VERSION_MAX);
         out.raw(head.array(), head.offset(), head.length());
-        writeKeys(group, cursor, advance, to);
+        writeKeys(group, cursor, advance, to, (key, value) -> {
+            if (group.equals(layout.main()) && !key.equals(HiddenKeyspace.SECRETS)) {
+                writeHidden(cursor.featureLevel(), key, value);
+            }
+        });
         out.u8(RdbFile.EOF);
         out.i64(0);
         flush(out);
     }
 
-    private void writeKeys(String group, DatabaseCursor cursor, BooleanSupplier advance, Consumer<Bytes> to) {
+    private void writeKeys(
+            String group,
+            DatabaseCursor cursor,
+            BooleanSupplier advance,
+            Consumer<Bytes> to,
+            BiConsumer<Bytes, Bytes> ofHiddenKeys) {
         if (!cursor.hasAllOf(layout, group)) {
             throw new IllegalStateException(
                     "keys are moving to or from group " + group + "; export again after the move");
@@ -85,12 +104,24 @@ public final class RdbExport {
             writePreamble(cursor);
         }
         while (advance.getAsBoolean()) {
-            cursor.visitTaken((number, key, value, expiryMillis) -> {
-                if (layout.groupOf(key).equals(group)) {
-                    write(number, key, value, expiryMillis, cursor.times());
-                }
-            });
+            cursor.visitTaken(
+                    (number, key, value, expiryMillis) -> {
+                        if (layout.groupOf(key).equals(group)) {
+                            write(number, key, value, expiryMillis, cursor.times());
+                        }
+                    },
+                    ofHiddenKeys);
         }
+    }
+
+    private void writeHidden(int featureLevel, Bytes key, Bytes value) {
+        ByteWriter field = new ByteWriter(key.length() + value.length() + 2 * Long.BYTES);
+        field.varint(featureLevel);
+        field.bytes(key);
+        field.bytes(value);
+        out.u8(RdbFile.AUX);
+        rdb.string(Bytes.of(HIDDEN_FIELD));
+        rdb.string(field.toBytes());
     }
 
     private void writePreamble(DatabaseCursor cursor) {

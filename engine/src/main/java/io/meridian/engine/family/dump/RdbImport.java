@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.dump;
 
+import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
@@ -86,6 +87,9 @@ public final class RdbImport {
 
         /** Reports a key that cannot be imported. Any commands already emitted for it leave nothing behind. */
         void skipped(long number, Bytes key, String reason);
+
+        /** Receives a hidden key, which only the backup of a database has. */
+        default void hidden(Bytes key, Bytes value) {}
 
         /** The reason why this FUNCTION LOAD would fail, in which case the library is skipped. */
         default Optional<String> libraryError(List<Bytes> args) {
@@ -198,6 +202,22 @@ public final class RdbImport {
         Bytes value = in.string().orElse(Bytes.EMPTY);
         if (name.isWord("REPL-STREAM-DB")) {
             streamDatabase = Math.clamp(Numbers.asLong(value).orElse(0), 0, Integer.MAX_VALUE);
+        } else if (name.equals(Bytes.of(RdbExport.HIDDEN_FIELD))) {
+            readHidden(value);
+        }
+    }
+
+    private void readHidden(Bytes field) {
+        Bytes name = Bytes.of("(a part of the queue)");
+        if (field.isEmpty() || field.length() > lineBytesMax - LINE_BYTES) {
+            receiver.skipped(0, name, tooLong(in.decompressedBytes()));
+            return;
+        }
+        ByteReader parts = new ByteReader(field);
+        if (parts.varint() > check.groupLevel()) {
+            receiver.skipped(0, name, "a newer version of Meridian has written the queue");
+        } else {
+            receiver.hidden(parts.bytes(), parts.bytes());
         }
     }
 

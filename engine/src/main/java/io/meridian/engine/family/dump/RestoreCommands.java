@@ -16,16 +16,19 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Procedure;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.KeySpec;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +49,34 @@ public final class RestoreCommands {
 
     private static final Flag[] LOAD = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS};
 
-    public static final List<Command> ALL = Stream.<Command>of(
-                    MERIDIAN.write("MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, RELEASE),
-                    MERIDIAN.write("MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD),
-                    MERIDIAN.write("MERIDIAN|RESTORE-UNLOCK", 4, KeySpec.NONE, SINCE, RestoreCommands::unlock, RELEASE),
-                    MERIDIAN.read("MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
-            .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
-            .toList();
-
     private RestoreCommands() {}
+
+    /**
+     * The commands.
+     *
+     * @param onRestored adapts the hidden keys that a restore has loaded, in the step that admits clients again
+     */
+    public static List<Command> all(Consumer<HiddenKeyspace> onRestored) {
+        return Stream.<Command>of(
+                        MERIDIAN.write(
+                                "MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
+                        MERIDIAN.write(
+                                "MERIDIAN|RESTORE-CANCEL", 4, KeySpec.NONE, SINCE, RestoreCommands::cancel, RELEASE),
+                        MERIDIAN.write(
+                                "MERIDIAN|RESTORE-FLUSH", 3, KeySpec.NONE, SINCE, RestoreCommands::flush, INTERNAL),
+                        MERIDIAN.write("MERIDIAN|RESTORE-LOAD", 5, KeySpec.NONE, SINCE, RestoreCommands::load, LOAD),
+                        MERIDIAN.write(
+                                "MERIDIAN|RESTORE-UNLOCK",
+                                4,
+                                KeySpec.NONE,
+                                SINCE,
+                                args -> unlock(args, onRestored),
+                                RELEASE),
+                        MERIDIAN.read(
+                                "MERIDIAN|RESTORE-STATUS", 3, KeySpec.NONE, SINCE, RestoreCommands::status, INTERNAL))
+                .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
+                .toList();
+    }
 
     /**
      * Builds the command that takes the lock, unless its revision has changed. If an earlier restore has left the
@@ -78,7 +98,8 @@ public final class RestoreCommands {
 
     /**
      * Builds the command that runs an {@link ImportBatch} if exactly {@code before} commands have been applied. It may
-     * stop early; if the first command fails, its error is the reply.
+     * stop early; if the first command fails, its error is the reply. A command with the number
+     * {@link HiddenKeyspace#NUMBER} is a hidden key and its value.
      */
     public static Args loadLine(long id, long before, Bytes batch) {
         return line("LOAD", id, Numbers.format(before), batch);
@@ -165,21 +186,33 @@ public final class RestoreCommands {
             if (!now.isAt(id, Stage.LOADING) || now.commands() != before) {
                 return reply(now);
             }
-            Reply applied = ImportCommands.replay(execution, batch);
+            Execution.Importing importing = execution.importing();
+            Reply applied = ImportCommands.replay(
+                    execution,
+                    batch,
+                    (number, line) -> number == HiddenKeyspace.NUMBER && line.count() == 2
+                            ? importing.restoreHidden(line.bytesAt(0), line.bytesAt(1))
+                            : importing.replay(number, line));
             return applied instanceof Reply.Int(long count)
                     ? put(execution.keys(), now.at(Stage.LOADING, before + count))
                     : applied;
         };
     }
 
-    private static Mutation unlock(Args args) {
+    private static Mutation unlock(Args args, Consumer<HiddenKeyspace> onRestored) {
         long id = args.longAt(2);
         long commands = args.longAt(3);
         return (keys, _) -> {
             RestoreLock now = lockOf(keys);
-            return now.isAt(id, Stage.LOADING) && now.commands() == commands
-                    ? release(keys, now.at(Stage.RESTORED, commands))
-                    : reply(now);
+            if (!now.isAt(id, Stage.LOADING) || now.commands() != commands) {
+                return reply(now);
+            }
+            Reply released = release(keys, now.at(Stage.RESTORED, commands));
+            KeyOwnership partial = keys.partialOwnership();
+            if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
+                onRestored.accept(keys.hiddenKeys());
+            }
+            return released;
         };
     }
 

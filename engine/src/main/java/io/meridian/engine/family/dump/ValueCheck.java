@@ -27,6 +27,10 @@ public final class ValueCheck {
         this.memoryBytesMax = memoryBytesMax;
     }
 
+    int groupLevel() {
+        return keys.featureLevel();
+    }
+
     /** The reason why RESTORE would reject this type and value; empty if it would accept them. */
     Optional<String> error(Bytes content) {
         try {

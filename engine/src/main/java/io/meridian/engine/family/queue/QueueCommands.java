@@ -22,9 +22,13 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.RestoreOperations;
+import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.script.ScriptBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +57,7 @@ public final class QueueCommands {
      */
     public static Args lineOf(QueueOperation<?> operation, QueueLimits limits) {
         boolean isRead = operation instanceof QueueOperation.Read;
-        String subcommand =
-                isRead ? "QUEUE-READ" : operation instanceof QueueOperation.Removal ? "QUEUE-REMOVE" : "QUEUE-WRITE";
+        String subcommand = isRead ? "QUEUE-READ" : runsOnFullDisk(operation) ? "QUEUE-REMOVE" : "QUEUE-WRITE";
         List<Bytes> words = new ArrayList<>(List.of(
                 Bytes.of("MERIDIAN"),
                 Bytes.of(subcommand),
@@ -64,6 +67,12 @@ public final class QueueCommands {
             words.add(Codec.of(QueueLimits.class).encode(limits));
         }
         return Args.of(words);
+    }
+
+    /** Requests that are in flight must be settled there too, or they would all be sent again. */
+    private static boolean runsOnFullDisk(QueueOperation<?> operation) {
+        return operation instanceof QueueOperation.Removal
+                || (operation instanceof Sync sync && sync.claimsMax() == 0 && !sync.handlesAlarms());
     }
 
     /** Decodes the reply to {@link #lineOf}; throws CommandException for an error. */
@@ -79,6 +88,12 @@ public final class QueueCommands {
     /** A database's queue, for a query on a local replica. */
     public static QueueState stateOf(KeyspaceView keys) {
         return new QueueState(keys.hiddenKeys(), QueueOperations.EXTENSIONS);
+    }
+
+    /** Applies {@link RestoreOperations.PauseRestored}, and returns its result. */
+    public static boolean pauseRestored(HiddenKeyspace keys) {
+        return new QueueState(keys, QueueOperations.EXTENSIONS)
+                .apply(new RestoreOperations.PauseRestored(), Optional.empty());
     }
 
     private static Command.Query read(Args args) {
@@ -97,6 +112,10 @@ public final class QueueCommands {
     }
 
     private static <R> Reply apply(QueueOperation<R> operation, Keyspace keys, QueueLimits limits) {
+        // Refusing a Sync would let its lease expire.
+        if (!(operation instanceof Sync) && keys.hiddenKeys().isOutOfTime()) {
+            return ScriptBudget.EXHAUSTED;
+        }
         QueueState queue = stateOf(keys);
         R result;
         try {

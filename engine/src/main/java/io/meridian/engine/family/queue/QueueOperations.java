@@ -6,6 +6,7 @@ import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.inspect.MessageOperations;
@@ -54,7 +55,7 @@ public final class QueueOperations {
                     // Workflows.
                     List.of(),
                     // Administration.
-                    List.of())
+                    operationsIn(RestoreOperations.class))
             .flatMap(List::stream)
             .toList();
 
