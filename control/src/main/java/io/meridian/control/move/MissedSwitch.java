@@ -88,6 +88,7 @@ record MissedSwitch(Store store, CommandTable commands, InternalProposer propose
                             mark.index(),
                             steps.entry().index());
             if (fenced.isEmpty() || !saveWrites(replica, partition, ownership, mark.index(), fenced.get(), folder)) {
+                saveMessages(replica, partition, ownership, folder);
                 saveKeys(replica, partition, ownership, folder);
             }
         } catch (IOException failed) {
@@ -187,6 +188,32 @@ record MissedSwitch(Store store, CommandTable commands, InternalProposer propose
         return ownership.layout().groupOf(key).equals(ownership.group()) && !ownership.serves(key);
     }
 
+    /** An RDB file has no place for the queue, so its messages get a file of their own. */
+    private static void saveMessages(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
+            throws IOException {
+        if (!hasLeft(Bytes.EMPTY, ownership)) {
+            return;
+        }
+        Path file = Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-messages.jsonl");
+        try (DatabaseWalk walk = walkOf(replica, partition)) {
+            if (walk.cursor().hasHiddenKeys()) {
+                LOG.warn(
+                        "group {} may have accepted messages for a queue that had moved away. {} lists the {} messages that the group last had",
+                        partition.group(),
+                        file,
+                        OldMessages.save(walk, file));
+            }
+        } catch (IllegalStateException interrupted) {
+            throw MoveException.retryable(
+                    "the old messages of group " + partition.group() + " were not saved: " + interrupted.getMessage());
+        }
+    }
+
+    private static DatabaseWalk walkOf(Replica replica, Partition partition) {
+        return replica.walk(partition.database())
+                .orElseThrow(() -> MoveException.retryable("group " + partition.group() + " is busy with a snapshot"));
+    }
+
     /** Dumps the old keys: if the log lacks some of the writes, only these values still reflect them. */
     private static void saveKeys(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
             throws IOException {
@@ -195,9 +222,7 @@ record MissedSwitch(Store store, CommandTable commands, InternalProposer propose
         try (RdbOutput output = new RdbOutput(file)) {
             // Iterates by current owner, so that the keys that this group still serves are skipped.
             for (String owner : ownership.next().groups()) {
-                try (DatabaseWalk walk = replica.walk(partition.database())
-                        .orElseThrow(() ->
-                                MoveException.retryable("group " + partition.group() + " is busy with a snapshot"))) {
+                try (DatabaseWalk walk = walkOf(replica, partition)) {
                     rdb.write(owner, walk.cursor(), () -> !owner.equals(partition.group()) && walk.take(), chunk -> {
                         try {
                             output.body().write(chunk.array(), chunk.offset(), chunk.length());

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWrite;
@@ -92,9 +94,7 @@ final class FolderReplay {
         tally.writes++;
         if (isDue(one)) {
             tally.due++;
-            write.commands()
-                    .forEach(command -> tally.commands.merge(
-                            commands.requireAgain(command.args()).spec().name(), 1L, Long::sum));
+            write.commands().forEach(command -> tally.commands.merge(nameOf(command.args()), 1L, Long::sum));
         } else if (isRecorded(one) || isSelected(write)) {
             tally.replayedBefore++;
         } else if (write.isSigned()) {
@@ -120,7 +120,7 @@ final class FolderReplay {
 
     private boolean isDue(Numbered one) {
         boolean wasPiped =
-                selection.isAfterPipe() && (folder.isRespOnly() || !one.write().carriesRights(commands));
+                selection.isAfterPipe() && (folder.isRespOnly() || one.write().canBePiped(commands));
         return isSelected(one.write()) && !one.write().commands().isEmpty() && !isRecorded(one) && !wasPiped;
     }
 
@@ -184,8 +184,12 @@ final class FolderReplay {
     private String nameOf(LostWrite write) {
         return write.commands().size() > 1
                 ? "a transaction"
-                : commands.requireAgain(write.commands().getFirst().args())
-                        .spec()
-                        .name();
+                : nameOf(write.commands().getFirst().args());
+    }
+
+    private String nameOf(Args line) {
+        return LostOperations.isReplayed(line)
+                ? LostOperations.nameOf(line)
+                : commands.requireAgain(line).spec().name();
     }
 }

@@ -57,13 +57,13 @@ record RoutedWrite(Map<String, Transaction> byGroup, Set<Bytes> keys, Refusable 
             if (spec.requestPolicy().coversAllKeys() && spec.requestPolicy() != RequestPolicy.UNSUPPORTED) {
                 RequestPolicy.markSentToAll(line, layout);
                 groups.addAll(layout.groups());
-            } else if (spec.has(Flag.NEEDS_CONFIGURED_USERS)) {
+            } else if (spec.has(Flag.NEEDS_CONFIGURED_USERS) || spec.has(Flag.USES_HIDDEN_KEYS)) {
                 groups.add(layout.main());
             }
             namesAllKeys &= !spec.keys().isEmpty() && !spec.has(Flag.RUNS_COMMANDS);
             if (spec.has(Flag.RUNS_COMMANDS)) {
                 refusable = Refusable.FOR_SCRIPT_BUDGET;
-            } else if (spec.has(Flag.DENYOOM) && refusable == Refusable.NEVER) {
+            } else if ((spec.has(Flag.DENYOOM) || spec.has(Flag.USES_HIDDEN_KEYS)) && refusable == Refusable.NEVER) {
                 refusable = Refusable.FOR_MEMORY;
             }
         }

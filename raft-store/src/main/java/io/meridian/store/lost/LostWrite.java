@@ -12,6 +12,7 @@ import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.report.ReportRequest;
 import java.util.Collections;
 import java.util.List;
@@ -107,12 +108,21 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
     }
 
     /**
-     * Whether a client sent it and it may have run. One command refused for lack of memory aborts its whole
-     * transaction.
+     * Whether a client sent it, or the queue for a client, and it may have run. One command refused for lack of memory
+     * aborts its whole transaction.
      */
     boolean mayHaveRun(CommandTable table) {
         List<Transaction.Queued> all = commands();
-        return !all.isEmpty() && all.stream().allMatch(command -> isFromClient(command.args(), table));
+        return !all.isEmpty()
+                && all.stream()
+                        .allMatch(command ->
+                                isFromClient(command.args(), table) || LostOperations.isReplayed(command.args()));
+    }
+
+    /** Whether a Redis client can send it again. It cannot send rights, or what the queue's HTTP API has logged. */
+    public boolean canBePiped(CommandTable table) {
+        return !carriesRights(table)
+                && commands().stream().noneMatch(command -> LostOperations.isReplayed(command.args()));
     }
 
     /** Whether a client sent the command in this form; one refused for lack of memory has lost its arguments. */

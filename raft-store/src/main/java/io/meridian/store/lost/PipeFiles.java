@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the lost writes that are safe for {@code redis-cli --pipe}, in one file per database. Not thread-safe.
  *
- * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. A request
- * keeps its idempotency key. Transactions with WATCH go into a second file, since whether they ran depended on a state
- * that is gone. Signed requests that the group may have run too go into a third.
+ * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. Requests to
+ * the queue's HTTP API are omitted too. A request keeps its idempotency key. Transactions with WATCH go into a second
+ * file, since whether they ran depended on a state that is gone. Signed requests that the group may have run too go
+ * into a third.
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";
@@ -71,7 +72,7 @@ final class PipeFiles implements Closeable {
         }
         // Created even if it stays empty, to show that the database has lost writes.
         CommandFile file = file(nameOf(write));
-        if (write.commands().isEmpty() || write.carriesRights(commands)) {
+        if (write.commands().isEmpty() || !write.canBePiped(commands)) {
             return;
         }
         List<Transaction.Queued> lines = write.commands();
