@@ -8,6 +8,7 @@ import io.meridian.server.testing.RunningCluster;
 import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * instance field. A test that stops nodes or needs other settings starts its own cluster with {@link #SETTINGS}.
  */
 public final class QueueFixture implements BeforeEachCallback, AfterEachCallback {
-    public static final String NODE = "us-1";
+    /** JRaft allows one replica per group and node name in a JVM, so no other test's cluster may have this region. */
+    public static final String REGION = "shared";
+
+    public static final String NODE = REGION + "-1";
 
     /** Allows loopback destinations only. Further lines that are indented by two spaces extend "queue". */
     public static final String SETTINGS = ManagementClient.SETTINGS + """
@@ -38,7 +42,7 @@ public final class QueueFixture implements BeforeEachCallback, AfterEachCallback
     /** JUnit closes it after the last test. */
     private record Shared(RunningCluster running, ExtensionContext root) implements AutoCloseable {
         static Shared start(ExtensionContext root) {
-            RunningCluster running = new RunningCluster(ClusterPlan.oneRegion(1).with(SETTINGS));
+            RunningCluster running = new RunningCluster(new ClusterPlan(List.of(REGION), 1, 0, "").with(SETTINGS));
             try {
                 running.beforeAll(root);
             } catch (Exception failed) {
