@@ -44,6 +44,7 @@ final class Items {
     private final CommandTable commands;
     private final GroupKeys keys;
     private final Executor executor;
+    private final Rehearsal rehearsal;
     private final KeyPrefetcher prefetcher;
     // Both are reused for every item, to avoid allocation.
     private final ItemReader reader = new ItemReader();
@@ -54,6 +55,7 @@ final class Items {
         this.commands = commands;
         this.keys = keys;
         this.executor = new Executor(commands, keys);
+        this.rehearsal = new Rehearsal(commands, keys);
         this.prefetcher = keys.prefetcher();
     }
 
@@ -191,6 +193,10 @@ final class Items {
         }
         if (keys.scriptWork().isExhausted() && has(transaction, executor::lacksTime)) {
             return ScriptBudget.EXHAUSTED;
+        }
+        Reply refusal = rehearsal.refusalOf(transaction, database, at);
+        if (refusal != null) {
+            return refusal;
         }
         long before = keys.version();
         Reply reply = executor.run(transaction, database, 0, at, isFull);

@@ -47,6 +47,8 @@ public class ReadExecution implements Execution {
     private static final Reply.Failure NOT_IMPORTED = new Reply.Failure("ERR an import takes no such command");
     private static final Reply.Failure CROSS_GROUP =
             FailureKind.CROSSREGION.failure("Script attempted to access keys that have another home");
+    private static final Reply.Failure QUEUE_ELSEWHERE = FailureKind.CROSSREGION.failure(
+            "Script attempted to use the queue, which is in the database's main group, but its keys have another home");
     private static final String WITH_ONLY_KEYS = " in Lua scripts when 'allow-key-locking' flag is set";
 
     /** The approximate overhead of a small key and its value. */
@@ -248,7 +250,8 @@ public class ReadExecution implements Execution {
         }
         KeyOwnership partial = keys.partialOwnership();
         if (partial != null && !RequestPolicy.isServed(partial, command.spec(), line)) {
-            throw new CommandException(partial.servesAny() ? CROSS_GROUP : Errors.KEYS_MOVING);
+            Reply.Failure elsewhere = command.spec().has(Flag.USES_HIDDEN_KEYS) ? QUEUE_ELSEWHERE : CROSS_GROUP;
+            throw new CommandException(partial.servesAny() ? elsewhere : Errors.KEYS_MOVING);
         }
         return command;
     }

@@ -232,6 +232,12 @@ public abstract sealed class Command {
         Reply on(Keyspace keys, EntryContext at);
     }
 
+    /** A write with {@link Flag#ESSENTIAL}. Whether it succeeds does not depend on what other kinds of writes do. */
+    public interface Essential extends Mutation {
+        /** Makes the changes of {@link #on}, or throws its error, and returns the action that undoes them. */
+        Runnable rehearse(Keyspace keys);
+    }
+
     /** A write that runs other commands: a transaction or a script. */
     public non-sealed interface Procedure extends Action {
         Reply in(Execution execution);

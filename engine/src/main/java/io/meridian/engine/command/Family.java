@@ -31,7 +31,9 @@ public enum Family {
     TRANSACTIONS(AclCategory.TRANSACTION),
     SCRIPTING(AclCategory.SCRIPTING),
     /** Meridian's own commands: consistency levels, session tokens, digests. */
-    MERIDIAN(AclCategory.CONNECTION);
+    MERIDIAN(AclCategory.CONNECTION),
+    /** Meridian's message queue. It has no category, so that ACL CAT lists the same ones as Redis. */
+    QUEUE();
 
     private final Optional<AclCategory> category;
 

@@ -86,6 +86,11 @@ public enum Flag {
     BEFORE_OPEN,
     /** Uses the database's hidden keys, so it needs the main group, and the database awake. */
     USES_HIDDEN_KEYS,
+    /**
+     * A write that must take effect together with the rest of its transaction, which is therefore aborted by every
+     * error that is known beforehand. Its parser returns a {@link Command.Essential}.
+     */
+    ESSENTIAL,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

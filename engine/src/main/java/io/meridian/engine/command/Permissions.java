@@ -70,6 +70,15 @@ public final class Permissions {
         boolean readsAll() {
             return allKeys || keys.stream().anyMatch(one -> one.isRead && one.isAll);
         }
+
+        /**
+         * The queue belongs to the whole database, and no key pattern describes it. A user who is confined to some keys
+         * must neither see other users' jobs nor make the server send requests.
+         */
+        boolean allowsQueue(Spec spec) {
+            return readsAll()
+                    && (allKeys || !spec.has(Flag.WRITE) || keys.stream().anyMatch(one -> one.isWritten && one.isAll));
+        }
     }
 
     private record Keys(Glob glob, boolean isRead, boolean isWritten, boolean isAll) {}
@@ -199,6 +208,9 @@ public final class Permissions {
     private @Nullable Denial denial(CompiledSelector selector, Spec spec, Args args) {
         if (!spec.has(Flag.NO_AUTH) && !selector.allowsCommand(spec, args)) {
             return denied(Reason.COMMAND, Bytes.of(spec.name().toLowerCase(Locale.ROOT)));
+        }
+        if (spec.family() == Family.QUEUE && !selector.allowsQueue(spec)) {
+            return denied(Reason.KEY, Bytes.of("*"));
         }
         if (!selector.allKeys) {
             Bytes key = deniedKey(selector, spec, args);

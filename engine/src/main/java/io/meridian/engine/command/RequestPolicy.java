@@ -70,6 +70,9 @@ public enum RequestPolicy {
         if (!partial.servesAny() || Permissions.optionThatReadsAll(spec, line).isPresent()) {
             return false;
         }
+        if (spec.has(Flag.USES_HIDDEN_KEYS)) {
+            return partial.isMain();
+        }
         if (spec.requestPolicy().coversAllKeys()) {
             return spec.requestPolicy() != UNSUPPORTED
                     && generationOf(line) >= partial.next().generation();

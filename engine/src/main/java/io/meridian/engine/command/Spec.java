@@ -161,7 +161,8 @@ public final class Spec {
 
     /** Whether the command itself can grow the data. False for scripts, whose commands are checked individually. */
     public boolean mayAddData() {
-        return !addsNothing && !keys().isEmpty() && family() != Family.SCRIPTING && !has(Flag.COUNTS_SUBSCRIBERS);
+        boolean changesKeys = !keys().isEmpty() || family() == Family.QUEUE;
+        return !addsNothing && changesKeys && family() != Family.SCRIPTING && !has(Flag.COUNTS_SUBSCRIBERS);
     }
 
     /** The keyspace event for the keys that the command changes, unless it sets another one while running. */

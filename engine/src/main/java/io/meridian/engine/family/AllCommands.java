@@ -35,6 +35,7 @@ import io.meridian.engine.family.list.ListCommands;
 import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.family.pubsub.PubSubCommands;
 import io.meridian.engine.family.pubsub.SubscriberCommands;
+import io.meridian.engine.family.queue.QueueClientCommands;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.family.script.FunctionCommands;
 import io.meridian.engine.family.script.ScriptCommands;
@@ -107,6 +108,7 @@ public final class AllCommands {
                             PersistenceCommands.ALL, //
                             PubSubCommands.ALL, //
                             QueueCommands.ALL, //
+                            QueueClientCommands.ALL, //
                             SubscriberCommands.ALL, //
                             ScriptCommands.commands(AllCommands::table), //
                             FunctionCommands.commands(AllCommands::table), //

@@ -8,6 +8,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
@@ -44,8 +45,8 @@ class MoveTest {
     private static final Layout MOVED = FIRST.moved(Bytes.EMPTY, "eu/0");
     private static final Layout PLACED = FIRST.moved(Bytes.of("eu:"), "eu/0");
 
-    private final Group us = new Group("us/0", 1);
-    private final Group eu = new Group("eu/0", 2);
+    private Group us = new Group("us/0", 1);
+    private Group eu = new Group("eu/0", 2);
     private long millis = 1_000_000;
 
     /** A group with one replica, which can be restarted from its snapshot. */
@@ -59,6 +60,11 @@ class MoveTest {
         Group(String name, long seed) {
             this.name = name;
             this.state = GroupState.initialized(AllCommands.TABLE, seed, seed);
+        }
+
+        Group(String name, long seed, int level) {
+            this.name = name;
+            this.state = GroupState.initialized(AllCommands.TABLE, seed, seed, level);
         }
 
         Reply apply(CommandBatch batch) {
@@ -438,6 +444,22 @@ class MoveTest {
         assertThat(us.run("GET us:1")).isEqualTo(Reply.Bulk.of("1"));
         us.tidy(PLACED);
         assertThat(us.state.size()).isEqualTo(5_000);
+    }
+
+    @Test
+    void onlyTheMainGroupOfASplitDatabasePublishes() {
+        us = new Group("us/0", 1, FeatureLevels.LEVEL_3);
+        eu = new Group("eu/0", 2, FeatureLevels.LEVEL_3);
+        end(begin(PLACED), PLACED);
+        String publish = "QUEUE.PUBLISH https://example.com job";
+        String script = "EVAL 'return redis.call(\"QUEUE.PUBLISH\", \"https://example.com\", KEYS[1])' 1 ";
+
+        assertThat(List.of(us.run(publish), us.run(script + "us:1"))).hasOnlyElementsOfType(Reply.Bulk.class);
+        assertThat(eu.run(script + "eu:1")).asString().contains("CROSSREGION", "main group");
+        assertThat(List.of(
+                        eu.run(publish), eu.run("QUEUE.INFO"), eu.apply(eu.entries.transaction("SET eu:1 1", publish))))
+                .containsOnly(Errors.KEYS_MOVING);
+        assertThat(eu.state.size()).isZero();
     }
 
     @Test

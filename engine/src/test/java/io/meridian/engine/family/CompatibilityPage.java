@@ -153,6 +153,7 @@ final class CompatibilityPage {
             case TRANSACTIONS -> "Transactions";
             case SCRIPTING -> "Scripts and functions";
             case MERIDIAN -> "Meridian extensions";
+            case QUEUE -> "Message queue";
         };
     }
 

@@ -48,6 +48,7 @@ public final class Multi {
     private boolean localCommands;
     private boolean changesRights;
     private boolean audited;
+    private boolean hasEssential;
     private boolean addsNothing = true;
     private int bytes;
     private Transaction.@Nullable IdempotencyKey idempotent;
@@ -116,6 +117,7 @@ public final class Multi {
         writes |= command instanceof Command.Write;
         changesRights |= Writes.changesRights(command);
         audited |= command.spec().has(Flag.AUDITED);
+        hasEssential |= command.spec().has(Flag.ESSENTIAL);
         localCommands |= command instanceof Command.Local;
         addsNothing &= refusal != null || command.spec().addsNothing();
     }
@@ -194,6 +196,21 @@ public final class Multi {
             return new Queued(
                     command, args, queued.number(), denial.map(Multi::changed).orElse(null));
         });
+    }
+
+    /**
+     * The error that aborts a transaction with an essential write: that of any command which is malformed or no longer
+     * permitted. Any other transaction runs without such commands, as in Redis.
+     */
+    Optional<Reply.Failure> abortingRefusal() {
+        if (hasEssential) {
+            for (Queued queued : queue) {
+                if (queued.refusal() != null) {
+                    return Optional.of(queued.refusal());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Reply.Failure changed(Denial denial) {

@@ -309,6 +309,10 @@ public final class Transactions implements Session.TransactionControl, Routing.T
             return Errors.execAborted("a WATCH before it has failed, nothing was applied");
         }
         queued.recheckPermissions(login);
+        Optional<Reply.Failure> refusal = queued.abortingRefusal();
+        if (refusal.isPresent()) {
+            return Errors.execAborted(refusal.get().line());
+        }
         if (queued.needsSender()) {
             // Do this only now: at the start of the transaction, this node may not have loaded the users yet.
             queued.sentBy(login.access().orElseThrow());

@@ -15,13 +15,10 @@ import io.meridian.engine.queue.model.RetryDelay;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.http.Request;
 import io.meridian.queue.api.QueueCall;
-import io.meridian.queue.json.Redaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +34,6 @@ public final class MessageOptions {
 
     /** Enough for a message and both of its callbacks to forward as many headers as they may. */
     private static final int HEADERS_MAX = 4 * ForwardedHeaders.COUNT_MAX;
-
-    private static final Pattern REDACTED_HEADER = Pattern.compile("(?i)headers?(?:\\[(.*)])?");
 
     private final List<Header> headers;
 
@@ -183,26 +178,8 @@ public final class MessageOptions {
     }
 
     private List<String> redactedWith(List<String> base) {
-        List<String> fields = Stream.concat(
-                        base.stream(), list("Upstash-Redact-Fields").stream().map(MessageOptions::redactedField))
-                .distinct()
-                .toList();
-        if (fields.size() > ForwardedHeaders.COUNT_MAX) {
-            throw QueueError.INVALID.because(
-                    "invalid Upstash-Redact-Fields: it has more than " + ForwardedHeaders.COUNT_MAX + " fields");
-        }
-        return fields;
-    }
-
-    private static String redactedField(String field) {
-        if (field.equalsIgnoreCase(Redaction.BODY)) {
-            return Redaction.BODY;
-        }
-        Matcher header = REDACTED_HEADER.matcher(field);
-        if (!header.matches() || (header.group(1) != null && !ForwardedHeaders.isValidName(header.group(1)))) {
-            throw QueueError.INVALID.because("invalid Upstash-Redact-Fields: expected body, header or header[Name]");
-        }
-        return header.group(1) == null ? Redaction.ALL_HEADERS : Redaction.ofHeader(header.group(1));
+        return Names.redactedFields(Stream.concat(base.stream(), list("Upstash-Redact-Fields").stream())
+                .toList());
     }
 
     private Optional<Publication.Deduplication> deduplicationOf(MessageSpec spec) {

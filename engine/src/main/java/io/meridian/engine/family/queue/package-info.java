@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands that carry the queue's operations, and the list of those operations.
+ * The queue's commands for clients, the internal ones that carry its operations, and the list of those operations.
  *
  * <p>Start reading at {@link io.meridian.engine.family.queue.QueueCommands}.
  */
