@@ -2,6 +2,7 @@
 package io.meridian.queue;
 
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.manage.ManageEndpoints;
 import io.meridian.queue.publish.KeyEndpoints;
 import io.meridian.queue.publish.PublishEndpoints;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class QueueApi {
                         // Messages, dead letters and the log.
                         List.of(),
                         // FIFO queues, flow control, URL groups and schedules.
-                        List.of(),
+                        ManageEndpoints.ALL,
                         // Administration.
                         List.of())
                 .flatMap(List::stream)

@@ -81,7 +81,7 @@ final class ArchitectureTest {
             queue.common queue.api queue.json queue.options
             queue.send
             queue.inspect
-            queue.schedule queue.dispatch
+            queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 
             management.json management.identity management.audit management.api management.account management.plan

@@ -18,6 +18,7 @@ import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
+import io.meridian.queue.manage.ScheduleEndpoints;
 import io.meridian.queue.options.PublishRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -34,7 +35,6 @@ public final class PublishEndpoints {
             QueueEndpoint.post("/v2/enqueue/{queue}/{destination...}", PublishEndpoints::enqueue),
             QueueEndpoint.post("/v2/batch", PublishEndpoints::batch));
 
-    private static final String CRON = "Upstash-Cron";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private PublishEndpoints() {}
@@ -49,6 +49,9 @@ public final class PublishEndpoints {
     }
 
     private static Response publishOne(QueueCall call, PublishRequest request) {
+        if (request.options().find(ScheduleEndpoints.CRON).isPresent()) {
+            return ScheduleEndpoints.create(call, request);
+        }
         List<Receipt> receipts = store(call, List.of(request)).getFirst();
         boolean isDuplicate = receipts.stream().allMatch(Receipt::isDuplicate);
         return Json.response(
@@ -91,8 +94,9 @@ public final class PublishEndpoints {
 
     private static Publication publicationOf(
             QueueCall call, PublishRequest request, Optional<String> idempotencyKey, int position) {
-        if (request.options().find(CRON).isPresent()) {
-            throw QueueError.INVALID.because(CRON + " is not allowed here; create the schedule with /v2/schedules");
+        if (request.options().find(ScheduleEndpoints.CRON).isPresent()) {
+            throw QueueError.INVALID.because(
+                    ScheduleEndpoints.CRON + " is not allowed in a batch; create the schedule with /v2/schedules");
         }
         // The operation checks this too, but only after the body has been replicated.
         Publisher.requireAtMost(

@@ -14,6 +14,7 @@ import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.schedule.Schedule.Last;
 import io.meridian.engine.queue.schedule.Schedule.Next;
 import io.meridian.engine.queue.schedule.Schedule.Template;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,16 @@ public final class ScheduleOperations {
     private ScheduleOperations() {}
 
     /** A schedule with its message. */
-    public record Described(Schedule schedule, Template template) {}
+    public record Described(Schedule schedule, Template template, boolean isBodyOmitted) {
+        public int bodyBytes() {
+            return template.spec().body().length();
+        }
+
+        Described withoutBody() {
+            return new Described(
+                    schedule, new Template(template.spec().withBody(Bytes.EMPTY), template.delayMillis()), true);
+        }
+    }
 
     /**
      * Creates or replaces a schedule; returns its id.
@@ -76,7 +86,7 @@ public final class ScheduleOperations {
         @Override
         public Described run(QueueState queue) {
             return new Described(
-                    new Schedules(queue).require(id), queue.tables().get(Schedules.TEMPLATES, Key.of(id)));
+                    new Schedules(queue).require(id), queue.tables().get(Schedules.TEMPLATES, Key.of(id)), false);
         }
     }
 
@@ -91,29 +101,29 @@ public final class ScheduleOperations {
     /** See {@link NamePage}. */
     public record SchedulePage(List<Described> schedules, String next) {}
 
-    /** Reads the schedules whose ids sort after one. */
-    public record ListSchedules(String after, boolean withBodies) implements QueueOperation.Read<SchedulePage> {
+    /**
+     * Reads the schedules whose ids sort after one.
+     *
+     * @param bodyBytesMax how long their bodies may be in all; one that does not fit is omitted
+     */
+    public record ListSchedules(String after, long bodyBytesMax) implements QueueOperation.Read<SchedulePage> {
         @Override
         public SchedulePage run(QueueState queue) {
             Tables tables = queue.tables();
-            NamePage<Schedule> page = NamePage.of(
+            NamePage<Described> page = NamePage.of(
                     tables.ascending(Schedules.STATES, Key.of(after).next(), Key.ROOT.end())
-                            .map(Tables.Row::value),
-                    Schedule::id,
-                    schedule -> tables.sizeOf(Schedules.STATES, Key.of(schedule.id()))
-                            + tables.sizeOf(Schedules.TEMPLATES, Key.of(schedule.id())));
-            return new SchedulePage(
-                    page.items().stream()
-                            .map(schedule -> describe(tables, schedule))
-                            .toList(),
-                    page.next());
-        }
-
-        private Described describe(Tables tables, Schedule schedule) {
-            Template whole = tables.get(Schedules.TEMPLATES, Key.of(schedule.id()));
-            return new Described(
-                    schedule,
-                    withBodies ? whole : new Template(whole.spec().withBody(Bytes.EMPTY), whole.delayMillis()));
+                            .map(row -> new Described(row.value(), tables.get(Schedules.TEMPLATES, row.key()), false)),
+                    each -> each.schedule.id(),
+                    each -> tables.sizeOf(Schedules.STATES, Key.of(each.schedule.id()))
+                            + tables.sizeOf(Schedules.TEMPLATES, Key.of(each.schedule.id()))
+                            - each.bodyBytes());
+            List<Described> schedules = new ArrayList<>();
+            long bytesLeft = bodyBytesMax;
+            for (Described whole : page.items()) {
+                schedules.add(whole.bodyBytes() <= bytesLeft ? whole : whole.withoutBody());
+                bytesLeft -= schedules.getLast().bodyBytes();
+            }
+            return new SchedulePage(schedules, page.next());
         }
     }
 

@@ -24,6 +24,7 @@ import io.meridian.engine.queue.schedule.Schedule.Outcome;
 import io.meridian.engine.queue.schedule.Schedule.State;
 import io.meridian.engine.queue.schedule.Schedule.Template;
 import io.meridian.engine.queue.schedule.ScheduleOperations.DeleteSchedule;
+import io.meridian.engine.queue.schedule.ScheduleOperations.Described;
 import io.meridian.engine.queue.schedule.ScheduleOperations.GetScheduleState;
 import io.meridian.engine.queue.schedule.ScheduleOperations.ListSchedules;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PauseSchedule;
@@ -254,17 +255,14 @@ class SchedulesTest {
     }
 
     @Test
-    void pageOfLargeSchedulesIsBounded() {
+    void listOmitsTheBodiesThatExceedItsBudget() {
         List.of("a", "b").forEach(id -> put(id, spec("x".repeat(1 << 20))));
+        put("c", spec("small"));
 
-        SchedulePage first = queue.run(new ListSchedules("", true));
-        assertThat(first.schedules()).hasSize(1);
-        SchedulePage second = queue.run(new ListSchedules(first.next(), false));
-        assertThat(second.schedules())
-                .singleElement()
-                .extracting(each -> each.template().spec().body())
-                .isEqualTo(Bytes.EMPTY);
-        assertThat(second.next()).isEmpty();
+        SchedulePage page = queue.run(new ListSchedules("", (2 << 20) - 1));
+        assertThat(page.schedules()).extracting(Described::bodyBytes).containsExactly(1 << 20, 0, 5);
+        assertThat(page.schedules()).extracting(Described::isBodyOmitted).containsExactly(false, true, false);
+        assertThat(page.next()).isEmpty();
     }
 
     @Test

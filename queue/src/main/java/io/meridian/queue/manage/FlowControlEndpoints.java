@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.manage.FlowControlOperations.FlowControlPage;
+import io.meridian.engine.queue.manage.FlowControlOperations.GetFlowControl;
+import io.meridian.engine.queue.manage.FlowControlOperations.ListFlowControls;
+import io.meridian.engine.queue.manage.FlowControlOperations.PinFlowControl;
+import io.meridian.engine.queue.manage.FlowControlOperations.ResetFlowControlRate;
+import io.meridian.engine.queue.manage.FlowControlOperations.SetFlowControlPaused;
+import io.meridian.engine.queue.manage.FlowControlOperations.UnpinFlowControl;
+import io.meridian.engine.queue.manage.QueueServiceOperations.GetQueueTotals;
+import io.meridian.engine.queue.model.Durations;
+import io.meridian.engine.queue.model.FlowControl;
+import io.meridian.engine.queue.model.Lane;
+import io.meridian.engine.queue.model.NamePage;
+import io.meridian.engine.queue.model.Names;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.http.Response;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Parameters;
+import io.meridian.queue.json.Json;
+import java.util.List;
+import java.util.Set;
+
+/** The endpoints of flow-control keys. */
+final class FlowControlEndpoints {
+    static final List<QueueEndpoint> ALL = List.of(
+            QueueEndpoint.get("/v2/flowControl", FlowControlEndpoints::list),
+            QueueEndpoint.get("/v2/flowControl/{key}", call -> respond(call, new GetFlowControl(keyOf(call)))),
+            QueueEndpoint.post(
+                    "/v2/flowControl/{key}/pause", call -> respond(call, new SetFlowControlPaused(keyOf(call), true))),
+            QueueEndpoint.post(
+                    "/v2/flowControl/{key}/resume",
+                    call -> respond(call, new SetFlowControlPaused(keyOf(call), false))),
+            QueueEndpoint.post("/v2/flowControl/{key}/pin", FlowControlEndpoints::pin),
+            QueueEndpoint.post("/v2/flowControl/{key}/unpin", FlowControlEndpoints::unpin),
+            QueueEndpoint.post(
+                    "/v2/flowControl/{key}/resetRate", call -> respond(call, new ResetFlowControlRate(keyOf(call)))),
+            QueueEndpoint.get("/v2/globalParallelism", FlowControlEndpoints::globalParallelism));
+
+    private FlowControlEndpoints() {}
+
+    private static Response list(QueueCall call) {
+        Listing listing = new Listing(call, "search");
+        // A key has only these characters, so a search for any others finds nothing.
+        String search = listing.parameters().one("search").orElse("");
+        boolean canMatch = search.isEmpty() || Names.isValid(search);
+        return listing.respond(
+                after -> {
+                    FlowControlPage page = canMatch
+                            ? call.run(new ListFlowControls(after, search))
+                            : new FlowControlPage(List.of(), "");
+                    return new NamePage<>(page.lanes(), page.next());
+                },
+                lane -> lane.limits().key(),
+                FlowControlEndpoints::jsonOf);
+    }
+
+    private static Response pin(QueueCall call) {
+        Parameters parameters = Parameters.of(call.request(), Set.of("parallelism", "rate", "period"));
+        int parallelism = limitOf(parameters, "parallelism");
+        int rate = limitOf(parameters, "rate");
+        long periodMillis = parameters
+                .one("period")
+                .map(period -> Durations.millisOrSecondsOf("period", period))
+                .orElse(0L);
+        if (parameters.has("period") && (periodMillis == 0 || periodMillis > FlowControl.PERIOD_MILLIS_MAX)) {
+            throw QueueError.INVALID.because("invalid period: it must be from 1ms to 7d");
+        }
+        if (parallelism == 0 && rate == 0 && periodMillis == 0) {
+            throw QueueError.INVALID.because("nothing to pin: give parallelism, rate or period");
+        }
+        return respond(call, new PinFlowControl(keyOf(call), parallelism, rate, periodMillis));
+    }
+
+    /** Returns 0 if the limit is not given. */
+    private static int limitOf(Parameters parameters, String name) {
+        int limit = parameters.one(name).map(text -> Names.countOf(name, text)).orElse(0);
+        if (limit == 0 && parameters.has(name)) {
+            throw QueueError.INVALID.because(
+                    "invalid " + name + ": it must be at least 1; to send nothing, pause the key");
+        }
+        return limit;
+    }
+
+    private static Response unpin(QueueCall call) {
+        Parameters parameters = Parameters.of(call.request(), Set.of("parallelism", "rate"));
+        if (!parameters.has("parallelism") && !parameters.has("rate")) {
+            throw QueueError.INVALID.because("nothing to unpin: give parallelism=true or rate=true");
+        }
+        return respond(
+                call, new UnpinFlowControl(keyOf(call), parameters.flag("parallelism"), parameters.flag("rate")));
+    }
+
+    private static Response globalParallelism(QueueCall call) {
+        return Json.ok(Json.object()
+                .put("parallelismMax", call.limits().parallelism())
+                .put("parallelismCount", call.run(new GetQueueTotals()).active()));
+    }
+
+    private static String keyOf(QueueCall call) {
+        return Names.require("flow control key", call.request().pathParameter("key"));
+    }
+
+    private static Response respond(QueueCall call, QueueOperation<Lane> operation) {
+        return Json.ok(jsonOf(call.run(operation)));
+    }
+
+    private static JsonNode jsonOf(Lane lane) {
+        FlowControl limits = lane.limits();
+        return Json.object()
+                .put("flowControlKey", limits.key())
+                .put("waitListSize", lane.waiting())
+                .put("parallelismMax", limits.parallelism())
+                .put("parallelismCount", lane.active())
+                .put("rateMax", limits.rate())
+                .put("rateCount", lane.window().count())
+                .put("ratePeriod", Math.ceilDiv(limits.periodMillis(), 1_000))
+                .put("ratePeriodStart", lane.window().startMillis() / 1_000)
+                .put("isPaused", lane.controls().isPaused())
+                .put("isPinnedParallelism", lane.controls().isParallelismPinned())
+                .put("isPinnedRate", lane.controls().isRatePinned());
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.manage;
+
+import io.meridian.engine.queue.Totals;
+import io.meridian.engine.queue.manage.QueueServiceOperations.SetQueuePaused;
+import io.meridian.http.Response;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Parameters;
+import io.meridian.queue.json.Json;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Lists this package's endpoints, and has those for a database's queue as a whole. */
+public final class ManageEndpoints {
+    public static final List<QueueEndpoint> ALL = Stream.of(
+                    ScheduleEndpoints.ALL,
+                    FifoQueueEndpoints.ALL,
+                    FlowControlEndpoints.ALL,
+                    UrlGroupEndpoints.ALL,
+                    List.of(
+                            QueueEndpoint.post("/v2/meridian/pause", call -> setPaused(call, true)),
+                            QueueEndpoint.post("/v2/meridian/resume", call -> setPaused(call, false))))
+            .flatMap(List::stream)
+            .toList();
+
+    private ManageEndpoints() {}
+
+    private static Response setPaused(QueueCall call, boolean isPaused) {
+        // Somebody who names a queue or a key here must not pause everything.
+        var _ = Parameters.of(call.request(), Set.of());
+        Totals.Stored totals = call.run(new SetQueuePaused(isPaused));
+        return Json.ok(Json.object().put("isPaused", totals.isPaused()));
+    }
+}
