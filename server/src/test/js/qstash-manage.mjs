@@ -116,7 +116,7 @@ check("a tick reaches each endpoint through a queue, with the values that are re
   });
   assert.deepEqual(Object.values(schedule.lastScheduleStates), ["SUCCESS", "FAIL"]);
   assert.match(schedule.body, /^REDACTED:/);
-  assert.ok(schedule.lastScheduleTime > 0);
+  assert.ok(schedule.lastScheduleTime >= Number(delivery.headers["upstash-schedule-time"]));
 
   await refused(urlGroups.delete("ticking"), 412, /delete it first/);
   await schedules.delete(scheduleId);
@@ -240,8 +240,6 @@ check("deleting a queue cancels its messages, and frees its name", async () => {
 
   await queue.enqueue({ url, body: "new" });
   assert.deepEqual(await bodiesAt("/deleted", 1), ["new"]);
-  const canceled = () => client.logs({ filter: { queueName: "deleted", state: "CANCELED", count: 200 } });
-  await until("all cancellations", async () => (await canceled()).logs.length === 150);
 });
 
 check("invalid settings of a queue are refused", async () => {

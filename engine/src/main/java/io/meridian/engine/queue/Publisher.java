@@ -48,11 +48,7 @@ public final class Publisher {
         queue.reserve(copiedBytes);
         List<Receipt> receipts = new ArrayList<>();
         for (UrlGroup.Endpoint endpoint : group.endpoints()) {
-            Origin origin = new Origin(
-                    spec.origin().callerIp(),
-                    name,
-                    endpoint.name(),
-                    spec.origin().schedule());
+            Origin origin = spec.origin().withEndpoint(name, endpoint.name());
             MessageSpec copy =
                     spec.withTarget(spec.target().withUrl(endpoint.url())).withOrigin(origin);
             receipts.add(publishOnce(publication.withSpec(copy), endpoint.url()));

@@ -90,7 +90,7 @@ public final class ScheduleEndpoints {
         return Json.response(HttpResponseStatus.CREATED, Json.object().put("scheduleId", stored));
     }
 
-    /** Deduplication would drop all ticks but the first of each window. A URL group's defaults for these are ignored. */
+    /** Deduplication would silently drop ticks. A URL group's defaults for these options are ignored. */
     private static void refuseOptionsOfSingleMessages(MessageOptions options) {
         if (options.find("Upstash-Deduplication-Id").isPresent()
                 || options.isTrue("Upstash-Content-Based-Deduplication")) {

@@ -55,6 +55,9 @@ record SignedRequest(Bytes head, Bytes body, boolean isHead) {
         addIfSet(headers, "Upstash-Caller-Ip", origin.callerIp());
         addIfSet(headers, "Upstash-Topic-Name", origin.group());
         addIfSet(headers, "Upstash-Schedule-Id", origin.schedule());
+        if (origin.tickMillis() > 0) {
+            headers.add(new Header("Upstash-Schedule-Time", Long.toString(origin.tickMillis())));
+        }
         if (policy.signsStandardWebhooks()) {
             headers.add(new Header("Webhook-Id", id));
             headers.add(new Header("Webhook-Timestamp", Long.toString(nowSeconds)));

@@ -6,6 +6,7 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.schedule.Schedule.Last;
@@ -65,12 +66,11 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
             return postponed(queue, schedule, tick.error);
         }
         Schedule advanced = schedule.with(Next.at(tick.nextMillis));
-        if (tick.dueMillis <= schedule.last().dueMillis()) {
-            // The schedule was resumed or replaced by a clock that was behind a tick which had fired already.
+        if (schedule.hasFired(tick.dueMillis, queue.nowMillis())) {
             return advanced;
         }
         try {
-            List<Outcome> outcomes = queue.atomically(() -> publish(queue, schedule.id()));
+            List<Outcome> outcomes = queue.atomically(() -> publish(queue, tick));
             return advanced.with(new Last(tick.dueMillis, outcomes)).withError("");
         } catch (CommandException refused) {
             QueueError error = QueueError.of(refused.reply()).orElse(null);
@@ -89,17 +89,16 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
                 .withError(reason);
     }
 
-    private static List<Outcome> publish(QueueState queue, String id) {
+    private static List<Outcome> publish(QueueState queue, Tick tick) {
         queue.requireMemory();
-        Schedule.Template template = queue.tables().get(Schedules.TEMPLATES, Key.of(id));
-        if (!template.spec().target().namesGroup()) {
+        Key key = Key.of(tick.schedule);
+        Schedule.Template template = queue.tables().get(Schedules.TEMPLATES, key);
+        MessageSpec spec = template.spec().withOrigin(template.spec().origin().withTick(tick.schedule, tick.dueMillis));
+        if (!spec.target().namesGroup()) {
             // The log entry does not contain the message. For a group, the publisher reserves the copies.
-            queue.reserve(queue.tables().sizeOf(Schedules.TEMPLATES, Key.of(id)));
+            queue.reserve(queue.tables().sizeOf(Schedules.TEMPLATES, key));
         }
-        return queue
-                .publisher()
-                .publish(new Publication(template.spec(), template.delayMillis(), 0, Optional.empty()))
-                .stream()
+        return queue.publisher().publish(new Publication(spec, template.delayMillis(), 0, Optional.empty())).stream()
                 .map(receipt -> new Outcome(receipt.messageId(), Schedule.State.IN_PROGRESS))
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.meridian.engine.queue.schedule;
 
 import io.meridian.engine.queue.model.MessageSpec;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state of a schedule. Its message is in a {@link Template}, which a tick does not rewrite.
@@ -12,6 +13,9 @@ import java.util.List;
  */
 public record Schedule(
         String id, long revision, String cron, long createdMillis, String group, Next next, Last last, String error) {
+    /** As in Vixie cron, a clock that has gone back by more than this is taken to have been wrong before. */
+    private static final long CORRECTION_MILLIS = TimeUnit.HOURS.toMillis(3);
+
     /** What each tick publishes. */
     public record Template(MessageSpec spec, long delayMillis) {}
 
@@ -46,6 +50,11 @@ public record Schedule(
 
     public boolean isPaused() {
         return next.dueMillis == 0;
+    }
+
+    /** Whether a tick is no later than the last one. Only resuming or replacing can go back to such a tick. */
+    boolean hasFired(long tickMillis, long nowMillis) {
+        return tickMillis <= last.dueMillis && last.dueMillis - nowMillis <= CORRECTION_MILLIS;
     }
 
     Schedule with(Next other) {

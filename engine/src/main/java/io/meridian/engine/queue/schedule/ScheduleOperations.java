@@ -4,13 +4,11 @@ package io.meridian.engine.queue.schedule;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.NamePage;
-import io.meridian.engine.queue.model.Origin;
-import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.schedule.Schedule.Last;
 import io.meridian.engine.queue.schedule.Schedule.Next;
 import io.meridian.engine.queue.schedule.Schedule.Template;
@@ -48,8 +46,9 @@ public final class ScheduleOperations {
             MessageSpec spec = template.spec();
             queue.publisher().checkQuotas(spec, queue.nowMillis() + template.delayMillis());
             String group = spec.target().namesGroup() ? spec.target().url() : "";
-            if (!group.isEmpty() && queue.tables().sizeOf(QueueTables.URL_GROUPS, Key.of(group)) == 0) {
-                throw QueueError.NOTFOUND.because("URL group " + group + " not found");
+            if (!group.isEmpty()) {
+                long bytes = Publisher.bytesOfCopies(spec, queue.publisher().groupOf(group));
+                Publisher.requireAtMost("maxFanOutSize", bytes, Publisher.FAN_OUT_BYTES_MAX);
             }
             if (!spec.queue().isEmpty()) {
                 var _ = queue.fifoQueues().findOrCreate(spec.queue());
@@ -61,23 +60,20 @@ public final class ScheduleOperations {
             Schedules schedules = new Schedules(queue);
             Optional<Schedule> old = schedules.find(name);
             old.ifPresent(schedules::remove);
-            Next next = Next.at(old.map(this::firstAfter).orElse(firstMillis));
+            Next next = Next.at(
+                    old.map(replaced -> firstAfter(replaced, queue.nowMillis())).orElse(firstMillis));
             Last last = old.map(Schedule::last).orElse(Last.NONE);
-            schedules.add(
-                    new Schedule(name, revision, cron, queue.nowMillis(), group, next, last, ""),
-                    new Template(
-                            spec.withOrigin(new Origin(spec.origin().callerIp(), "", "", name)),
-                            template.delayMillis()));
+            schedules.add(new Schedule(name, revision, cron, queue.nowMillis(), group, next, last, ""), template);
             return name;
         }
 
         /** Applications put their schedules again at each start. That must neither lose a tick nor put it off. */
-        private long firstAfter(Schedule old) {
+        private long firstAfter(Schedule old, long nowMillis) {
             if (old.isPaused() || !old.cron().equals(cron)) {
                 return firstMillis;
             }
             long keptMillis = old.next().dueMillis();
-            return firstMillis <= old.last().dueMillis() ? keptMillis : Math.min(firstMillis, keptMillis);
+            return old.hasFired(firstMillis, nowMillis) ? keptMillis : Math.min(firstMillis, keptMillis);
         }
     }
 
