@@ -2,6 +2,9 @@
 package io.meridian.queue;
 
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.DeadLetterEndpoints;
+import io.meridian.queue.inspect.MessageEndpoints;
+import io.meridian.queue.inspect.OverviewEndpoint;
 import io.meridian.queue.manage.ManageEndpoints;
 import io.meridian.queue.publish.KeyEndpoints;
 import io.meridian.queue.publish.PublishEndpoints;
@@ -21,7 +24,9 @@ public final class QueueApi {
                         // Workflows.
                         List.of(),
                         // Messages, dead letters and the log.
-                        List.of(),
+                        MessageEndpoints.ALL,
+                        DeadLetterEndpoints.ALL,
+                        OverviewEndpoint.ALL,
                         // FIFO queues, flow control, URL groups and schedules.
                         ManageEndpoints.ALL,
                         // Administration.

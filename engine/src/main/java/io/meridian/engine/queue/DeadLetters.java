@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.DeadLetter;
 import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Publication;
 import java.util.Optional;
 
 /** The messages that have failed for good. They stay until they are deleted, retried or too old, never for space. */
@@ -31,7 +35,9 @@ public final class DeadLetters {
         try {
             Key key = Key.of(Long.parseLong(id, 0, Math.max(0, dash), 10))
                     .then(Long.parseLong(id, dash + 1, id.length(), 10));
-            return queue.tables().find(QueueTables.DEAD_LETTERS, key);
+            return queue.tables()
+                    .find(QueueTables.DEAD_LETTERS, key)
+                    .filter(letter -> letter.id().equals(id));
         } catch (NumberFormatException _) {
             return Optional.empty();
         }
@@ -39,12 +45,59 @@ public final class DeadLetters {
 
     /** Removes a letter. Its message stays in the log. */
     public void remove(DeadLetter letter) {
+        queue.retention().retireIfUnused(detach(letter));
+    }
+
+    /**
+     * Replaces a letter by a new message. Dead letters may be what has filled a database, so this also works in a full
+     * one: the old message then leaves the log at once, and makes room for its copy.
+     *
+     * @param changed the new message's options, if they differ. Its body and its deduplication id are ignored.
+     */
+    public Message retry(DeadLetter letter, Optional<Publication> changed) {
+        boolean hasRoom = tryReserve(bytesOf(letter));
+        StoredMessage failed = detach(letter);
+        boolean isErased = !hasRoom && failed.progress().pendingCallbacks() == 0;
+        if (queue.isOverdrawn() && (!isErased || changed.isPresent())) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+        if (isErased) {
+            var _ = queue.retention().erase(letter.message());
+        } else {
+            queue.retention().retireIfUnused(failed);
+        }
+        Publication publication = changed.orElseGet(() -> Publication.of(failed.spec()));
+        MessageSpec spec = publication.spec().withBody(failed.spec().body());
+        long dueMillis = publication.dueMillis(queue.nowMillis());
+        queue.publisher().checkQuotas(spec, dueMillis);
+        return queue.messages().add(spec, dueMillis);
+    }
+
+    private boolean tryReserve(long bytes) {
+        if (queue.isFull()) {
+            return false;
+        }
+        try {
+            queue.reserve(bytes);
+            return true;
+        } catch (CommandException _) {
+            return false;
+        }
+    }
+
+    /** About how much memory a letter's message and its events take. */
+    public long bytesOf(DeadLetter letter) {
+        return queue.retention().bytesOf(queue.messages().get(letter.message()));
+    }
+
+    /** Removes a letter, and returns its message for the caller to retire. */
+    private StoredMessage detach(DeadLetter letter) {
         queue.tables().remove(QueueTables.DEAD_LETTERS, keyOf(letter));
         queue.totals().deadLetters--;
         StoredMessage stored = queue.messages().get(letter.message());
         stored = stored.with(stored.progress().withDeadMillis(0));
         queue.messages().save(stored);
-        queue.retention().retireIfUnused(stored);
+        return stored;
     }
 
     Optional<DeadLetter> oldest() {

@@ -9,7 +9,10 @@ import io.meridian.engine.queue.model.QueueLimits;
 import java.util.concurrent.TimeUnit;
 
 /** Removes old dead letters, and finished messages with their events once the log is too old or too large. */
-final class Retention {
+public final class Retention {
+    /** How long a finished message counts as recent. Clients read a message right after publishing it. */
+    public static final long RECENT_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
     /** About what a row takes besides its value. */
     static final long ROW_BYTES = 48;
 
@@ -33,15 +36,20 @@ final class Retention {
     void retireIfUnused(StoredMessage stored) {
         Progress progress = stored.progress();
         if (progress.deadMillis() == 0 && progress.pendingCallbacks() == 0) {
-            long bytes = tables.sizeOf(QueueTables.MESSAGES, stored.key())
-                    + ROWS_PER_MESSAGE * ROW_BYTES
-                    + progress.history().bytes();
+            long bytes = bytesOf(stored);
             tables.put(
                     QueueTables.RETIRED,
                     Key.of(queue.nextNumber()),
                     new Retired(stored.message().number(), queue.nowMillis(), bytes));
             queue.totals().logBytes += bytes;
         }
+    }
+
+    /** About how much memory a message and its events take. */
+    long bytesOf(StoredMessage stored) {
+        return tables.sizeOf(QueueTables.MESSAGES, stored.key())
+                + ROWS_PER_MESSAGE * ROW_BYTES
+                + stored.progress().history().bytes();
     }
 
     /** Removes a bounded part of what has expired. */
@@ -62,17 +70,25 @@ final class Retention {
     }
 
     private void purge(Tables.Row<Retired> retired) {
-        Key message = Key.of(retired.value().message);
+        var _ = erase(retired.value().message);
+        tables.remove(QueueTables.RETIRED, retired.key());
+        queue.totals().logBytes -= retired.value().bytes;
+    }
+
+    /** Removes a finished message that nothing refers to, with its events. Returns how many rows that were. */
+    int erase(long number) {
+        Key message = Key.of(number);
+        int rows = ROWS_PER_MESSAGE;
         long event = tables.get(QueueTables.PROGRESS, message).history().lastEvent();
         while (event != 0) {
             Key key = Key.of(event);
             event = tables.get(QueueTables.EVENTS, key).previous();
             tables.remove(QueueTables.EVENTS, key);
+            rows++;
         }
         tables.remove(QueueTables.PROGRESS, message);
         tables.remove(QueueTables.MESSAGES, message);
-        tables.remove(QueueTables.RETIRED, retired.key());
-        queue.totals().logBytes -= retired.value().bytes;
+        return rows;
     }
 
     /** Sets the alarm for the next {@link #trim}. */

@@ -7,6 +7,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Session;
@@ -39,6 +40,7 @@ public final class RedisCli {
     private long index;
     private long reads;
     private int number;
+    private List<Section> leading = List.of();
 
     public RedisCli() {
         this(START_MILLIS);
@@ -160,8 +162,16 @@ public final class RedisCli {
         batch.ackedBelow(index);
         batch.write(DATABASE, selected(), write.spec(), args);
         entries.begin(nowMillis, EntryContext.mix(index));
+        leading.forEach(entries::add);
         entries.add(batch);
-        return state.open(index, entries.finish()).applyNext(null)[0];
+        EntryCursor entry = state.open(index, entries.finish());
+        leading.forEach(_ -> entry.applyNext(null));
+        return entry.applyNext(null)[0];
+    }
+
+    /** Starts the entry of each further write with these sections, such as a memory budget. */
+    public void precedeWrites(Section... sections) {
+        leading = List.of(sections);
     }
 
     /** Runs active expiry, as a leader does periodically. */

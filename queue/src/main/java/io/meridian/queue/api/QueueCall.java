@@ -19,6 +19,12 @@ public interface QueueCall {
      */
     <R> R run(QueueOperation<R> operation);
 
+    /** Says that the handler no longer holds the results of its reads, which count against the node's memory. */
+    void releaseResults();
+
+    /** Sets what is added to the error of a later operation, to say what the request has already done. */
+    void noteProgress(String progress);
+
     QueueLimits limits();
 
     /** The client's address, as far as trusted proxies have reported it. */

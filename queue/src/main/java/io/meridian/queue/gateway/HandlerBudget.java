@@ -84,6 +84,12 @@ final class HandlerBudget {
             total.bytes += delta;
         }
 
+        void releaseBytes() {
+            synchronized (HandlerBudget.this) {
+                add(-bytes);
+            }
+        }
+
         void release() {
             synchronized (HandlerBudget.this) {
                 isReleased = true;

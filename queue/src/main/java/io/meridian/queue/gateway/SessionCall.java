@@ -29,6 +29,7 @@ final class SessionCall implements QueueCall {
     private final HandlerBudget.Permit permit;
     private final QueueGateway.Backend backend;
     private boolean hasWritten;
+    private String progress = "";
 
     SessionCall(Request request, RequestSession session, HandlerBudget.Permit permit, QueueGateway.Backend backend) {
         this.request = request;
@@ -63,9 +64,23 @@ final class SessionCall implements QueueCall {
                 : reply;
     }
 
+    @Override
+    public void releaseResults() {
+        permit.releaseBytes();
+    }
+
+    @Override
+    public void noteProgress(String done) {
+        progress = done;
+    }
+
     HttpException toHttp(Reply.Failure failure) {
-        return new QueueFailures(session.access().definition().quota(), limits().messagesPerDay(), nowMillis())
-                .toHttp(failure, hasWritten);
+        HttpException error = new QueueFailures(
+                        session.access().definition().quota(), limits().messagesPerDay(), nowMillis())
+                .toHttp(failure, hasWritten && progress.isEmpty());
+        return progress.isEmpty()
+                ? error
+                : new HttpException(error.status(), error.getMessage() + "; " + progress, error.headers());
     }
 
     @Override

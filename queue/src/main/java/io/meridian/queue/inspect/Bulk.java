@@ -6,55 +6,61 @@ import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Match;
-import io.meridian.http.HttpException;
 import io.meridian.queue.api.QueueCall;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
-/** Changes the matches of a filter in steps, each of which is applied completely or not at all. */
+/**
+ * Changes the matches of a filter in steps, each of which is applied completely or not at all. If one fails, the error
+ * says how much the earlier ones have done.
+ */
 public final class Bulk {
     private final QueueCall call;
+    private final Steps steps;
     private final String outcome;
     private long done;
 
-    /** @param outcome what happens to the matches, such as "messages were canceled" */
-    Bulk(QueueCall call, String outcome) {
+    /**
+     * Starts a bulk operation.
+     *
+     * @param outcome what happens to the matches, such as "messages were canceled"
+     */
+    public Bulk(QueueCall call, String outcome) {
         this.call = call;
+        this.steps = new Steps(call);
         this.outcome = outcome;
     }
 
     /** The error of a step, which says what earlier steps have done, if anything. */
     public static RuntimeException failedAfter(long done, String outcome, RuntimeException cause) {
-        if (done == 0) {
-            return cause;
+        return done > 0 && cause instanceof CommandException
+                ? new CommandException(cause.getMessage() + "; " + done + " " + outcome + " before this error")
+                : cause;
+    }
+
+    public <R> R run(QueueOperation<R> step) {
+        return steps.run(step);
+    }
+
+    /** Records how many items a step has changed. */
+    public void count(long changed) {
+        done += changed;
+        if (done > 0) {
+            call.noteProgress(done + " " + outcome + " before this error");
         }
-        String message = cause.getMessage() + "; " + done + " " + outcome + " before this error";
-        return switch (cause) {
-            case CommandException _ -> new CommandException(message);
-            case HttpException refusal -> new HttpException(refusal.status(), message, refusal.headers());
-            default -> cause;
-        };
     }
 
     /** How many items the steps have changed. */
-    long done() {
+    public long done() {
         return done;
-    }
-
-    /** Runs a step, which returns how many items it has changed. */
-    void step(Supplier<Integer> step) {
-        int changed = reporting(step);
-        done += changed;
     }
 
     /** Runs an operation for each part of a list of ids. */
     void inSteps(List<String> ids, int idsMax, Function<List<String>, QueueOperation<Integer>> operation) {
         for (int from = 0; from < ids.size(); from += idsMax) {
-            List<String> part = ids.subList(from, Math.min(ids.size(), from + idsMax));
-            step(() -> call.run(operation.apply(part)));
+            count(run(operation.apply(ids.subList(from, Math.min(ids.size(), from + idsMax)))));
         }
     }
 
@@ -67,21 +73,12 @@ public final class Bulk {
         Optional<Cursor> rest = Optional.of(start);
         long left = limit;
         while (left > 0 && rest.isPresent()) {
-            Cursor cursor = rest.get();
-            int count = (int) Math.min(left, Parameters.COUNT_MAX);
-            Page page = reporting(() -> Page.read(call, filter, cursor, count, 0));
+            Page page = Page.read(steps, filter, rest.get(), (int) Math.min(left, Parameters.COUNT_MAX), 0);
             action.accept(page.matches());
+            call.releaseResults();
             left -= page.matches().size();
             rest = page.rest();
         }
         return rest;
-    }
-
-    private <T> T reporting(Supplier<T> work) {
-        try {
-            return work.get();
-        } catch (CommandException | HttpException failed) {
-            throw failedAfter(done, outcome, failed);
-        }
     }
 }

@@ -6,7 +6,6 @@ import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Match;
 import io.meridian.engine.queue.inspect.Search;
 import io.meridian.engine.queue.inspect.Slice;
-import io.meridian.queue.api.QueueCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,12 +26,13 @@ record Page(List<Match> matches, Optional<Cursor> rest) {
      * Reads until the page is full and another match follows, or until the list ends. Clients take an empty page for
      * the end, so a page is empty only there.
      */
-    static Page read(QueueCall call, Filter filter, Cursor start, int count, int bodyBytesMax) {
+    static Page read(Steps steps, Filter filter, Cursor start, int count, int bodyBytesMax) {
         List<Match> matches = new ArrayList<>();
         long bytes = 0;
         Cursor cursor = start;
         for (int reads = 1; ; reads++) {
-            Slice slice = call.run(new Search(filter, cursor, count - matches.size(), BYTES_MAX - bytes, bodyBytesMax));
+            Slice slice =
+                    steps.run(new Search(filter, cursor, count - matches.size(), BYTES_MAX - bytes, bodyBytesMax));
             matches.addAll(slice.matches());
             bytes += slice.bytes();
             if (slice.rest().isEmpty() || slice.isFull() || (reads >= PATIENT_READS && !matches.isEmpty())) {

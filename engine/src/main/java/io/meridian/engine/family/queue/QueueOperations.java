@@ -9,6 +9,7 @@ import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.inspect.DeadLetterOperations;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.queue.inspect.Search;
@@ -45,6 +46,7 @@ public final class QueueOperations {
                     // Messages, dead letters and the log.
                     List.of(Search.class, ReadOverview.class),
                     operationsIn(MessageOperations.class),
+                    operationsIn(DeadLetterOperations.class),
                     // FIFO queues, flow control, URL groups and schedules.
                     operationsIn(FifoQueueOperations.class),
                     operationsIn(FlowControlOperations.class),

@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.inspect;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.Retention;
 import io.meridian.engine.queue.StoredMessage;
 import io.meridian.engine.queue.model.DeadLetter;
 import io.meridian.engine.queue.model.Event;
@@ -24,6 +25,20 @@ public record Match(StoredMessage stored, int bodyBytes, Optional<DeadLetter> le
         return stored.message();
     }
 
+    /**
+     * Whether QStash would still have the message, given its newest event. Clients take a message that is not found for
+     * one that has ended, but also read one right after publishing it, when it may have been delivered already.
+     */
+    public boolean isCurrentAt(long nowMillis) {
+        return switch (stored.progress().stage()) {
+            case QUEUED, DELAYED, READY, ACTIVE -> true;
+            case DELIVERED, FAILED ->
+                event.filter(last -> nowMillis < last.millis() + Retention.RECENT_MILLIS)
+                        .isPresent();
+            case CANCELED -> false;
+        };
+    }
+
     public boolean isShortened() {
         return stored.spec().body().length() < bodyBytes;
     }
@@ -36,17 +51,10 @@ public record Match(StoredMessage stored, int bodyBytes, Optional<DeadLetter> le
         if (bodyBytes <= bytesMax) {
             return this;
         }
-        Message whole = message();
-        MessageSpec spec = whole.spec();
+        MessageSpec spec = stored.spec();
         Bytes kept =
                 spec.redacted().contains("body") ? Bytes.EMPTY : spec.body().slice(0, bytesMax);
-        Message cut = new Message(
-                whole.number(),
-                whole.nonce(),
-                whole.createdMillis(),
-                whole.notBeforeMillis(),
-                whole.parent(),
-                spec.withBody(kept));
+        Message cut = message().withSpec(spec.withBody(kept));
         return new Match(new StoredMessage(cut, stored.progress()), bodyBytes, letter, event);
     }
 }

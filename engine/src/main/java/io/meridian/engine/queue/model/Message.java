@@ -19,6 +19,10 @@ public record Message(
         return PREFIX + HexFormat.of().toHexDigits(nonce) + Long.toHexString(number);
     }
 
+    public Message withSpec(MessageSpec other) {
+        return new Message(number, nonce, createdMillis, notBeforeMillis, parent, other);
+    }
+
     /** The number in an id; 0 if the id is malformed. */
     public static long numberOf(String id) {
         int start = PREFIX.length() + DIGITS;

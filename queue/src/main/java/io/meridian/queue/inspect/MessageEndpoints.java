@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.inspect;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.queue.inspect.Filter;
+import io.meridian.engine.queue.inspect.Listing;
+import io.meridian.engine.queue.inspect.MessageOperations.CancelMessages;
+import io.meridian.engine.queue.inspect.MessageOperations.ExpediteMessage;
+import io.meridian.engine.queue.inspect.MessageOperations.ReadMessage;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.http.Response;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.json.Json;
+import java.util.List;
+import java.util.Set;
+
+/** Reads, cancels and expedites messages, and lists the log. */
+public final class MessageEndpoints {
+    public static final List<QueueEndpoint> ALL = List.of(
+            QueueEndpoint.get("/v2/messages/{id}", MessageEndpoints::get),
+            QueueEndpoint.delete("/v2/messages/{id}", MessageEndpoints::cancel),
+            QueueEndpoint.delete("/v2/messages", MessageEndpoints::cancelMany),
+            QueueEndpoint.post("/v2/messages/{id}/retry", MessageEndpoints::expedite),
+            QueueEndpoint.get("/v2/events", call -> listEvents(call, "events")),
+            QueueEndpoint.get("/v2/logs", call -> listEvents(call, "logs")),
+            QueueEndpoint.get("/v2/meridian/messages", MessageEndpoints::listUnfinished),
+            QueueEndpoint.get("/v2/meridian/messages/{id}", MessageEndpoints::getWithProgress));
+
+    private static final Set<String> CANCEL_PARAMETERS = Filters.with(Selection.MESSAGE_IDS, "count");
+    private static final Set<String> EVENT_PARAMETERS = Filters.with(
+            Selection.MESSAGE_IDS, "state", "responseStatus", "count", "cursor", "order", Selection.BODY_BYTES);
+    private static final Set<String> LIST_PARAMETERS =
+            Filters.with(Selection.MESSAGE_IDS, "stage", "count", "cursor", "order", Selection.BODY_BYTES);
+
+    private MessageEndpoints() {}
+
+    private static Response get(QueueCall call) {
+        return Json.ok(call.run(new ReadMessage(idOf(call), Integer.MAX_VALUE))
+                .filter(match -> match.isCurrentAt(call.nowMillis()))
+                .map(MatchJson::message)
+                .orElseThrow(MessageEndpoints::notFound));
+    }
+
+    private static Response getWithProgress(QueueCall call) {
+        int bodyBytesMax = Selection.bodyBytesMax(Parameters.of(call.request(), Set.of(Selection.BODY_BYTES)));
+        return Json.ok(call.run(new ReadMessage(idOf(call), bodyBytesMax))
+                .map(MatchJson::progress)
+                .orElseThrow(MessageEndpoints::notFound));
+    }
+
+    private static Response cancel(QueueCall call) {
+        if (call.run(new CancelMessages(List.of(idOf(call)))) == 0) {
+            throw QueueError.NOTFOUND.because("message not found, or it has already ended or been canceled");
+        }
+        return canceled(1);
+    }
+
+    private static Response cancelMany(QueueCall call) {
+        Parameters parameters = Parameters.of(call.request(), CANCEL_PARAMETERS);
+        // The JavaScript SDK always sends a count, and expects all matches to be canceled regardless.
+        var _ = parameters.count(1);
+        // Canceling one message of a workflow run ends the run, so a filter leaves runs to their own endpoint.
+        Filter filter = Filters.parse(parameters).and(Filter.Field.WORKFLOW, List.of("false"));
+        return canceled(parameters
+                .ids(Selection.MESSAGE_IDS)
+                .map(ids -> Cancellation.named(call, ids))
+                .orElseGet(() -> Cancellation.matching(call, filter)));
+    }
+
+    private static Response canceled(long count) {
+        return Json.ok(Json.object().put("cancelled", count));
+    }
+
+    private static Response expedite(QueueCall call) {
+        return Json.ok(Json.object().put("messageId", call.run(new ExpediteMessage(idOf(call)))));
+    }
+
+    private static Response listEvents(QueueCall call, String field) {
+        Page page = new Selection(Parameters.of(call.request(), EVENT_PARAMETERS), Listing.EVENTS).readPage(call);
+        return Json.ok(MatchJson.page(field, page, MatchJson::event));
+    }
+
+    private static Response listUnfinished(QueueCall call) {
+        Page page = new Selection(Parameters.of(call.request(), LIST_PARAMETERS), Listing.MESSAGES).readPage(call);
+        return Json.ok(MatchJson.page("messages", page, MatchJson::progress));
+    }
+
+    private static String idOf(QueueCall call) {
+        return call.request().pathParameter("id");
+    }
+
+    private static CommandException notFound() {
+        return QueueError.NOTFOUND.because("message not found");
+    }
+}

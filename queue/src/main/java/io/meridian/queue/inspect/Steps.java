@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.inspect;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.queue.api.QueueCall;
+import java.time.Duration;
+
+/**
+ * Runs the operations of a request that may need thousands. Such a request can use up its database's rate limit or time
+ * budget by itself, and would do so again if the client repeated it, so all steps but the first wait while it is busy.
+ */
+final class Steps {
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final int PAUSES_PER_STEP_MAX = 40;
+
+    private final QueueCall call;
+    private boolean hasBegun;
+
+    Steps(QueueCall call) {
+        this.call = call;
+    }
+
+    <R> R run(QueueOperation<R> operation) {
+        for (int pauses = 0; ; pauses++) {
+            try {
+                R result = call.run(operation);
+                hasBegun = true;
+                return result;
+            } catch (CommandException refused) {
+                boolean mayWait = hasBegun && refused.reply().kind() == FailureKind.BUSY;
+                if (!mayWait || pauses == PAUSES_PER_STEP_MAX || !pause()) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    /** Returns false if the thread was interrupted. */
+    private static boolean pause() {
+        try {
+            Thread.sleep(PAUSE);
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
