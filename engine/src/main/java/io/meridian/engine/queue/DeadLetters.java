@@ -43,9 +43,9 @@ public final class DeadLetters {
         }
     }
 
-    /** Removes a letter. Its message stays in the log. */
+    /** Removes a letter. Its message stays in the log until it is as old as any other. */
     public void remove(DeadLetter letter) {
-        queue.retention().retireIfUnused(detach(letter));
+        queue.retention().retireIfUnused(detach(letter), letter.millis());
     }
 
     /**
@@ -64,7 +64,7 @@ public final class DeadLetters {
         if (isErased) {
             var _ = queue.retention().erase(letter.message());
         } else {
-            queue.retention().retireIfUnused(failed);
+            queue.retention().retireIfUnused(failed, letter.millis());
         }
         Publication publication = changed.orElseGet(() -> Publication.of(failed.spec()));
         MessageSpec spec = publication.spec().withBody(failed.spec().body());

@@ -150,7 +150,7 @@ public final class Messages {
     private void releaseIfSettled(StoredMessage stored) {
         if (stored.progress().stage().isFinal() && stored.progress().pendingCallbacks() == 0) {
             queue.fifoQueues().release(stored.message());
-            queue.retention().retireIfUnused(stored);
+            queue.retention().retireIfUnused(stored, queue.nowMillis());
         }
     }
 
@@ -166,6 +166,10 @@ public final class Messages {
             return stored;
         }
         Progress progress = stored.progress();
+        if (state == Event.State.ACTIVE && endsWithTwoClaims(progress)) {
+            // A message can be returned unsent any number of times, since that uses no retry.
+            return stored;
+        }
         long nextMillis = state == Event.State.CREATED || state == Event.State.RETRY ? progress.dueMillis() : 0;
         long number = queue.nextNumber();
         Key key = Key.of(number);
@@ -181,5 +185,11 @@ public final class Messages {
                         answer));
         long bytes = progress.history().bytes() + Retention.ROW_BYTES + tables.sizeOf(QueueTables.EVENTS, key);
         return stored.with(progress.withHistory(new Progress.History(number, bytes)));
+    }
+
+    private boolean endsWithTwoClaims(Progress progress) {
+        Event last = tables.get(QueueTables.EVENTS, Key.of(progress.history().lastEvent()));
+        return last.state() == Event.State.ACTIVE
+                && tables.get(QueueTables.EVENTS, Key.of(last.previous())).state() == Event.State.ACTIVE;
     }
 }

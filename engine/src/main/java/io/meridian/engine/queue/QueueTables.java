@@ -37,7 +37,7 @@ public final class QueueTables {
     /** By time and the message's number. */
     public static final Table<DeadLetter> DEAD_LETTERS = Table.of(6, DeadLetter.class);
 
-    /** By a number that increases. */
+    /** By time and the message's number. */
     static final Table<Retention.Retired> RETIRED = Table.of(7, Retention.Retired.class);
 
     /** By name. */

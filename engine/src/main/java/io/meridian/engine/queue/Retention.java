@@ -17,7 +17,11 @@ public final class Retention {
     static final long ROW_BYTES = 48;
 
     private static final int ROWS_PER_MESSAGE = 4;
-    private static final int REMOVALS_MAX = 1_000;
+    private static final int LETTERS_MAX = 1_000;
+
+    /** Enough to keep up with a {@link Sync} that settles a thousand messages, each of which has three events. */
+    private static final int ROWS_MAX = 8_000;
+
     private static final long STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long AT_ONCE = 1;
 
@@ -32,16 +36,17 @@ public final class Retention {
         this.tables = queue.tables();
     }
 
-    /** Starts the retention of a finished message, unless a dead letter or a callback still needs it. */
-    void retireIfUnused(StoredMessage stored) {
+    /**
+     * Starts the retention of a finished message, unless a dead letter or a callback still needs it.
+     *
+     * @param endMillis the time from which its age counts
+     */
+    void retireIfUnused(StoredMessage stored, long endMillis) {
         Progress progress = stored.progress();
         if (progress.deadMillis() == 0 && progress.pendingCallbacks() == 0) {
-            long bytes = bytesOf(stored);
-            tables.put(
-                    QueueTables.RETIRED,
-                    Key.of(queue.nextNumber()),
-                    new Retired(stored.message().number(), queue.nowMillis(), bytes));
-            queue.totals().logBytes += bytes;
+            Retired retired = new Retired(stored.message().number(), endMillis, bytesOf(stored));
+            tables.put(QueueTables.RETIRED, Key.of(endMillis).then(retired.message), retired);
+            queue.totals().logBytes += retired.bytes;
         }
     }
 
@@ -54,28 +59,44 @@ public final class Retention {
 
     /** Removes a bounded part of what has expired. */
     void trim() {
+        for (int i = 0; i < LETTERS_MAX && nextLetterExpiryMillis() <= queue.nowMillis(); i++) {
+            queue.deadLetters().remove(queue.deadLetters().oldest().orElseThrow());
+        }
+        int rows = 0;
+        while (rows < ROWS_MAX && queue.totals().logBytes > 0) {
+            Tables.Row<Retired> oldest = oldestRetired();
+            if (expiryOf(oldest.value()) > queue.nowMillis()) {
+                return;
+            }
+            rows += erase(oldest.value().message);
+            tables.remove(QueueTables.RETIRED, oldest.key());
+            queue.totals().logBytes -= oldest.value().bytes;
+        }
+    }
+
+    /** A paused queue keeps its letters, or one that is restored from an old backup would lose them at once. */
+    private long nextLetterExpiryMillis() {
+        return queue.totals().deadLetters == 0 || queue.totals().isPaused
+                ? Alarms.NEVER
+                : queue.deadLetters().oldest().orElseThrow().millis()
+                        + queue.limits().deadLetterMillis();
+    }
+
+    private Tables.Row<Retired> oldestRetired() {
+        return tables.first(QueueTables.RETIRED, Key.ROOT).orElseThrow();
+    }
+
+    /** However small or short the log is set to be, it keeps recent messages up to the size of two of the largest. */
+    private long expiryOf(Retired oldest) {
         QueueLimits limits = queue.limits();
-        tables.rows(QueueTables.DEAD_LETTERS, Key.ROOT)
-                .limit(REMOVALS_MAX)
-                .takeWhile(row -> row.value().millis() + limits.deadLetterMillis() <= queue.nowMillis())
-                .forEach(row -> queue.deadLetters().remove(row.value()));
-        tables.rows(QueueTables.RETIRED, Key.ROOT)
-                .limit(REMOVALS_MAX)
-                .takeWhile(row -> isLogTooLarge() || row.value().millis + limits.logMillis() <= queue.nowMillis())
-                .forEach(this::purge);
+        long bytes = queue.totals().logBytes;
+        if (queue.isFull() || bytes > Math.max(limits.logBytes(), 2L * limits.messageBytes())) {
+            return AT_ONCE;
+        }
+        return oldest.millis + Math.max(RECENT_MILLIS, bytes > limits.logBytes() ? 0 : limits.logMillis());
     }
 
-    private boolean isLogTooLarge() {
-        return queue.totals().logBytes > (queue.isFull() ? 0 : queue.limits().logBytes());
-    }
-
-    private void purge(Tables.Row<Retired> retired) {
-        var _ = erase(retired.value().message);
-        tables.remove(QueueTables.RETIRED, retired.key());
-        queue.totals().logBytes -= retired.value().bytes;
-    }
-
-    /** Removes a finished message that nothing refers to, with its events. Returns how many rows that were. */
+    /** Removes a finished message that nothing refers to, with its events. Returns the number of rows. */
     int erase(long number) {
         Key message = Key.of(number);
         int rows = ROWS_PER_MESSAGE;
@@ -94,22 +115,13 @@ public final class Retention {
     /** Sets the alarm for the next {@link #trim}. */
     void setAlarm() {
         Totals totals = queue.totals();
-        long dueMillis = isLogTooLarge() ? AT_ONCE : nextExpiryMillis();
+        long expiryMillis = Math.min(
+                nextLetterExpiryMillis(),
+                totals.logBytes == 0 ? Alarms.NEVER : expiryOf(oldestRetired().value()));
+        long dueMillis = expiryMillis == Alarms.NEVER
+                ? 0
+                : expiryMillis == AT_ONCE ? AT_ONCE : Timers.coarse(expiryMillis, STEP_MILLIS);
         queue.timers().move(Timers.Alarm.of(Timers.Kind.RETENTION, 0), totals.retentionAlarmMillis, dueMillis);
         totals.retentionAlarmMillis = dueMillis;
-    }
-
-    private long nextExpiryMillis() {
-        QueueLimits limits = queue.limits();
-        long earliest = Alarms.NEVER;
-        if (queue.totals().deadLetters > 0) {
-            earliest = queue.deadLetters().oldest().orElseThrow().millis() + limits.deadLetterMillis();
-        }
-        if (queue.totals().logBytes > 0) {
-            earliest = Math.min(
-                    earliest,
-                    tables.first(QueueTables.RETIRED, Key.ROOT).orElseThrow().value().millis + limits.logMillis());
-        }
-        return earliest == Alarms.NEVER ? 0 : Timers.coarse(earliest, STEP_MILLIS);
     }
 }

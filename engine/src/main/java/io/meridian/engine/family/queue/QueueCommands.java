@@ -121,6 +121,10 @@ public final class QueueCommands {
         try {
             result = queue.apply(operation, Optional.of(limits));
         } catch (CommandException | CorruptBytesException failed) {
+            if (queue.isFull()) {
+                // A full database drops its log. Only a write that succeeds sets the alarm for that.
+                var _ = stateOf(keys).apply(_ -> true, Optional.empty());
+            }
             throw failed;
         } catch (RuntimeException bug) {
             // Every replica has failed alike and has undone the changes. Stopping would take down all other tenants.
