@@ -46,10 +46,11 @@ public record Delivery(
 
     /** The same for a message that is not claimed yet. */
     static long chargedBytesOf(QueueState queue, StoredMessage stored) {
-        return stored.spec().workflow().isEmpty()
-                ? charged(stored.spec().body().length())
-                : prepare(queue, stored, new Claim(stored.message().number(), 0))
-                        .chargedBytes();
+        long bytes = stored.spec().body().length();
+        for (QueueExtension extension : queue.extensions()) {
+            bytes += extension.addedBodyBytes(queue, stored);
+        }
+        return charged(bytes);
     }
 
     private static long charged(long bytes) {

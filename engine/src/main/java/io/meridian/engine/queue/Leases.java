@@ -30,6 +30,8 @@ final class Leases {
     /** How many claims of an expired lease one operation takes back. */
     private static final int EXPIRIES_MAX = 500;
 
+    private static final long POSTPONED_MILLIS = 1_000;
+
     private final QueueState queue;
     private final Tables tables;
     private final long holder;
@@ -77,7 +79,11 @@ final class Leases {
         for (int i = 0; i < claimsMax && queue.lanes().hasClaimable(); i++) {
             StoredMessage stored = queue.lanes().next();
             if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
-                postpone(stored);
+                // A millisecond per message, or a large backlog would keep the group busy with postponing it.
+                postpone(stored, Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX));
+                continue;
+            }
+            if (!isAdmitted(stored)) {
                 continue;
             }
             long bytes = Delivery.chargedBytesOf(queue, stored);
@@ -90,9 +96,22 @@ final class Leases {
         return new Claimed(claims, 0);
     }
 
-    private void postpone(StoredMessage stored) {
-        // A millisecond per message, or a large backlog would keep the group busy with postponing it.
-        long waitMillis = Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX);
+    /** Takes a message out of its lane if an extension does not want it sent now. */
+    private boolean isAdmitted(StoredMessage stored) {
+        for (QueueExtension extension : queue.extensions()) {
+            switch (extension.admit(queue, stored)) {
+                case SEND -> {
+                    continue;
+                }
+                case POSTPONE -> postpone(stored, POSTPONED_MILLIS);
+                case DROP -> queue.messages().cancel(stored);
+            }
+            return false;
+        }
+        return true;
+    }
+
+    private void postpone(StoredMessage stored, long waitMillis) {
         queue.lanes().remove(stored);
         queue.messages().schedule(stored.with(stored.progress().withDue(queue.nowMillis() + waitMillis)));
     }

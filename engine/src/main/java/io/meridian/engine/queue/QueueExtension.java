@@ -6,6 +6,28 @@ import io.meridian.engine.queue.model.Attempt;
 
 /** A feature that builds on messages, such as schedules and workflows. Its methods run within an operation. */
 public interface QueueExtension {
+    /** What becomes of a message whose turn has come. */
+    enum Admission {
+        SEND,
+        /** It is offered again a little later. */
+        POSTPONE,
+        /** It is canceled. */
+        DROP
+    }
+
+    /** Decides whether a ready message is still to be sent. */
+    default Admission admit(QueueState queue, StoredMessage message) {
+        return Admission.SEND;
+    }
+
+    /** About how much longer {@link #prepare} makes a message's body. */
+    default long addedBodyBytes(QueueState queue, StoredMessage message) {
+        return 0;
+    }
+
+    /** Runs at the end of each write, so it must be cheap. */
+    default void afterWrite(QueueState queue) {}
+
     /** Handles an alarm if its kind is this feature's. The alarm has been removed. */
     default void onAlarm(QueueState queue, Timers.Alarm alarm) {}
 

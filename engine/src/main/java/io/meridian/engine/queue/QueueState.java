@@ -47,6 +47,7 @@ public final class QueueState {
                 timers.setClaimable(isClaimable);
             }
             retention().setAlarm();
+            extensions.forEach(extension -> extension.afterWrite(this));
             totals.save();
             return result;
         } catch (RuntimeException failed) {

@@ -6,6 +6,7 @@ import io.meridian.engine.queue.manage.FifoQueueOperations.PutFifoQueue;
 import io.meridian.engine.queue.manage.UrlGroupOperations.AddEndpoints;
 import io.meridian.engine.queue.manage.UrlGroupOperations.SetUrlGroupDefaults;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PutSchedule;
+import io.meridian.engine.queue.workflow.RunOperations.TriggerRuns;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +19,13 @@ import java.util.stream.Stream;
  */
 public final class LostOperations {
     private static final Set<String> REPLAYED = Stream.<Class<?>>of(
-                    Publish.class, PutSchedule.class, PutFifoQueue.class, AddEndpoints.class, SetUrlGroupDefaults.class)
+                    Publish.class,
+                    PutSchedule.class,
+                    PutFifoQueue.class,
+                    AddEndpoints.class,
+                    SetUrlGroupDefaults.class,
+                    WorkflowBatches.PublishStarts.class,
+                    TriggerRuns.class)
             .map(Class::getSimpleName)
             .collect(Collectors.toUnmodifiableSet());
 

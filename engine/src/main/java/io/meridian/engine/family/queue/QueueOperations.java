@@ -20,6 +20,11 @@ import io.meridian.engine.queue.manage.UrlGroupOperations;
 import io.meridian.engine.queue.schedule.FireTicks;
 import io.meridian.engine.queue.schedule.ScheduleEvents;
 import io.meridian.engine.queue.schedule.ScheduleOperations;
+import io.meridian.engine.queue.workflow.DeadRunOperations;
+import io.meridian.engine.queue.workflow.EventOperations;
+import io.meridian.engine.queue.workflow.RunOperations;
+import io.meridian.engine.queue.workflow.RunQueries;
+import io.meridian.engine.queue.workflow.Workflows;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -35,7 +40,7 @@ public final class QueueOperations {
                     // Schedules.
                     List.of(new ScheduleEvents()),
                     // Workflows.
-                    List.of())
+                    List.of(new Workflows()))
             .flatMap(List::stream)
             .toList();
 
@@ -55,7 +60,11 @@ public final class QueueOperations {
                     operationsIn(ScheduleOperations.class),
                     List.of(FireTicks.class),
                     // Workflows.
-                    List.of(),
+                    operationsIn(WorkflowBatches.class),
+                    operationsIn(RunOperations.class),
+                    operationsIn(EventOperations.class),
+                    operationsIn(DeadRunOperations.class),
+                    operationsIn(RunQueries.class),
                     // Administration.
                     operationsIn(RestoreOperations.class))
             .flatMap(List::stream)

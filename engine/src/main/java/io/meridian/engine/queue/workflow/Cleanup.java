@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Table;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.StoredMessage;
+import io.meridian.engine.queue.Timers;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.engine.queue.workflow.model.Ending;
+import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.History;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.Step;
+import io.meridian.engine.queue.workflow.model.Task;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Does the work that follows the end of runs, a bounded part at each alarm.
+ *
+ * <p>An ended run is <em>closed</em>: its waiting messages and its waiters are removed, and its invoker gets the
+ * result. Once it has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
+ * <em>purged</em> when the log is too old or too large, and its history with the last run that uses it.
+ */
+final class Cleanup {
+    /** About what a row takes besides its value. */
+    private static final long ROW_BYTES = 64;
+
+    private static final int ROWS_PER_RUN = 6;
+
+    /** About how many rows it takes to cancel a message, or to close or purge a run. */
+    private static final int CHANGE_ROWS = 8;
+
+    private static final long STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long AT_ONCE = 1;
+    private static final Timers.Alarm ALARM = Timers.Alarm.of(Timers.Kind.WORKFLOW_EXPIRY, 0);
+
+    private final QueueState queue;
+    private final Tables tables;
+    private final Runs runs;
+
+    /** How many more rows this operation may change. */
+    private long budget = 2L * WorkflowLimits.ROWS_MAX;
+
+    /** The size of the retired runs, and the time of the alarm. */
+    record Ledger(long logBytes, long alarmMillis) {}
+
+    /** @param lastMessage the run's messages up to this one have been canceled, or are being delivered */
+    record Closing(long run, long lastMessage) {}
+
+    record Retired(long run, long millis, long bytes) {}
+
+    Cleanup(QueueState queue) {
+        this.queue = queue;
+        this.tables = queue.tables();
+        this.runs = new Runs(queue);
+    }
+
+    /** Changes the size of the log, and makes sure that the ledger exists. */
+    static void count(Tables tables, long moreBytes) {
+        Ledger ledger = tables.find(WorkflowTables.LEDGER, Key.ROOT).orElse(new Ledger(0, 0));
+        tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger.logBytes + moreBytes, ledger.alarmMillis));
+    }
+
+    /** Sets the alarm for the next work. Without ended runs that takes one lookup. */
+    static void setAlarm(QueueState queue) {
+        Tables tables = queue.tables();
+        tables.find(WorkflowTables.LEDGER, Key.ROOT).ifPresent(ledger -> {
+            long dueMillis = new Cleanup(queue).nextWorkMillis(ledger);
+            queue.timers().move(ALARM, ledger.alarmMillis, dueMillis);
+            if (dueMillis == 0) {
+                tables.remove(WorkflowTables.LEDGER, Key.ROOT);
+            } else if (dueMillis != ledger.alarmMillis) {
+                tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger.logBytes, dueMillis));
+            }
+        });
+    }
+
+    private long nextWorkMillis(Ledger ledger) {
+        if (isTooLarge(ledger)
+                || tables.first(WorkflowTables.CLOSING, Key.ROOT).isPresent()
+                || tables.first(WorkflowTables.UNUSED, Key.ROOT).isPresent()) {
+            return AT_ONCE;
+        }
+        QueueLimits limits = queue.limits();
+        return Stream.concat(
+                        tables.first(WorkflowTables.DEAD, Key.ROOT).stream()
+                                .map(row -> row.key().firstNumber() + limits.deadLetterMillis()),
+                        tables.first(WorkflowTables.RETIRED, Key.ROOT).stream()
+                                .map(row -> row.value().millis + limits.logMillis()))
+                .min(Comparator.naturalOrder())
+                .map(millis -> Timers.coarse(millis, STEP_MILLIS))
+                .orElse(0L);
+    }
+
+    private boolean isTooLarge(Ledger ledger) {
+        return ledger.logBytes > (queue.isFull() ? 0 : queue.limits().logBytes());
+    }
+
+    void onAlarm() {
+        tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger().logBytes, 0));
+        QueueLimits limits = queue.limits();
+        // Half of the budget is kept for removals, so that a steady stream of ending runs cannot starve them.
+        budget -= WorkflowLimits.ROWS_MAX;
+        withinBudget(WorkflowTables.CLOSING, Key.ROOT).forEach(this::close);
+        budget = Math.max(0, budget) + WorkflowLimits.ROWS_MAX;
+        withinBudget(WorkflowTables.UNUSED, Key.ROOT).forEach(row -> purgeHistory(row.value()));
+        withinBudget(WorkflowTables.DEAD, Key.ROOT)
+                .takeWhile(row -> row.key().firstNumber() + limits.deadLetterMillis() <= queue.nowMillis())
+                .forEach(row -> removeDead(tables.get(WorkflowTables.FAILURES, Key.of(row.value()))));
+        withinBudget(WorkflowTables.RETIRED, Key.ROOT)
+                .takeWhile(row -> isTooLarge(ledger()) || row.value().millis + limits.logMillis() <= queue.nowMillis())
+                .forEach(this::purge);
+    }
+
+    private Ledger ledger() {
+        return tables.get(WorkflowTables.LEDGER, Key.ROOT);
+    }
+
+    private <V> Stream<Tables.Row<V>> withinBudget(Table<V> table, Key prefix) {
+        return tables.rows(table, prefix).takeWhile(_ -> budget > 0);
+    }
+
+    private void close(Tables.Row<Closing> closing) {
+        Run run = runs.get(closing.value().run);
+        Key key = Key.of(run.number());
+        long lastMessage = cancelMessages(key, closing.value().lastMessage);
+        Waits waits = new Waits(queue);
+        withinBudget(WorkflowTables.RUN_WAITERS, key).forEach(row -> {
+            waits.remove(row.value());
+            budget -= CHANGE_ROWS;
+        });
+        if (budget <= 0) {
+            tables.put(WorkflowTables.CLOSING, closing.key(), new Closing(run.number(), lastMessage));
+            return;
+        }
+        run.invoker().ifPresent(invoker -> tellInvoker(run, invoker));
+        tables.remove(WorkflowTables.CLOSING, closing.key());
+        tables.remove(WorkflowTables.CLOSING_RUNS, key);
+        retireIfUnused(run);
+        budget -= CHANGE_ROWS;
+    }
+
+    /**
+     * Cancels what waits, and calls. A delivery to the workflow that has begun may finish: it has often ended the run
+     * itself, and aborting the request would not stop the function.
+     */
+    private long cancelMessages(Key run, long after) {
+        long last = after;
+        Iterator<Tables.Row<Long>> rows = tables.ascending(WorkflowTables.MESSAGES, run.then(after + 1), run.end())
+                .iterator();
+        while (budget > 0 && rows.hasNext()) {
+            last = rows.next().value();
+            StoredMessage stored = queue.messages().find(last).orElseThrow();
+            if (stored.progress().stage() != Progress.Stage.ACTIVE
+                    || stored.spec().workflow().orElseThrow().role() == WorkflowLink.Role.CALL) {
+                var _ = queue.messages().cancel(stored);
+            }
+            budget -= CHANGE_ROWS;
+        }
+        return last;
+    }
+
+    private void tellInvoker(Run child, Run.Invoker invoker) {
+        Entries entries = new Entries(queue);
+        Run parent = runs.findLiveOf(invoker.history()).orElse(null);
+        Optional<Task> task = parent == null
+                ? Optional.empty()
+                : entries.step(parent, invoker.step())
+                        .pendingTaskOf(parent)
+                        .filter(pending -> pending.child()
+                                .filter(its -> its.number() == child.number())
+                                .isPresent());
+        if (parent == null || task.isEmpty()) {
+            return;
+        }
+        Ending ending = tables.get(WorkflowTables.ENDINGS, Key.of(child.number()));
+        Bytes out = new JsonWriter()
+                .open('{')
+                .field("body", ending.result().toString())
+                .name("isFailed")
+                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.FAILED)))
+                .name("isCanceled")
+                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.CANCELED)))
+                .close('}')
+                .toBytes();
+        Step step = task.get().step();
+        var _ = entries.complete(parent, step, Entries.beginResult(step).field("out", out.toString()));
+        budget -= CHANGE_ROWS + (long) out.length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
+    }
+
+    /** Takes a run out of the dead-letter queue. It stays in the log. */
+    void removeDead(Failure failure) {
+        new Failures(queue).removeDead(failure);
+        retireIfUnused(runs.get(failure.run()));
+        budget -= CHANGE_ROWS;
+    }
+
+    /** Retires an ended run if nothing needs it any more. Called whenever one of those needs ends. */
+    void retireIfUnused(Run run) {
+        Key key = Key.of(run.number());
+        if (tables.find(WorkflowTables.CLOSING_RUNS, key).isPresent()
+                || tables.first(WorkflowTables.MESSAGES, key).isPresent()
+                || tables.find(WorkflowTables.FAILURES, key)
+                        .filter(failure -> failure.isDeadLetter() || failure.isNotifying())
+                        .isPresent()) {
+            return;
+        }
+        long bytes = ROWS_PER_RUN * ROW_BYTES
+                + tables.sizeOf(WorkflowTables.RUNS, key)
+                + tables.sizeOf(WorkflowTables.ENDINGS, key)
+                + tables.sizeOf(WorkflowTables.FAILURES, key)
+                + historyBytesOf(run);
+        long millis = tables.get(WorkflowTables.ENDINGS, key).millis();
+        tables.put(WorkflowTables.RETIRED, Key.of(millis).then(run.number()), new Retired(run.number(), millis, bytes));
+        count(tables, bytes);
+    }
+
+    /** A history counts for its latest run. */
+    private long historyBytesOf(Run run) {
+        History history = tables.get(WorkflowTables.HISTORIES, Key.of(run.history()));
+        if (history.run() != run.number()) {
+            return 0;
+        }
+        Entry.Position end = runs.lastEntry(run).position();
+        return end.listBytes()
+                + 2 * ROW_BYTES * end.index()
+                + history.stepBytes()
+                + new Waits(queue)
+                        .keptOf(run).stream()
+                                .mapToLong(data -> ROW_BYTES + data.length())
+                                .sum();
+    }
+
+    private void purge(Tables.Row<Retired> retired) {
+        Run run = runs.get(retired.value().run);
+        Key key = Key.of(run.number());
+        Stream.of(WorkflowTables.RUNS, WorkflowTables.UNSENT, WorkflowTables.ENDINGS, WorkflowTables.FAILURES)
+                .forEach(table -> tables.remove(table, key));
+        tables.remove(WorkflowTables.RUN_IDS, Key.of(run.id()).then(run.number()));
+        tables.remove(WorkflowTables.RETIRED, retired.key());
+        count(tables, -retired.value().bytes);
+        budget -= CHANGE_ROWS;
+        Key historyKey = Key.of(run.history());
+        History history = tables.get(WorkflowTables.HISTORIES, historyKey);
+        if (history.users() > 1) {
+            tables.put(
+                    WorkflowTables.HISTORIES,
+                    historyKey,
+                    new History(history.run(), history.users() - 1, history.stepBytes()));
+        } else {
+            tables.remove(WorkflowTables.HISTORIES, historyKey);
+            tables.put(WorkflowTables.UNUSED, historyKey, run.history());
+            purgeHistory(run.history());
+        }
+    }
+
+    private void purgeHistory(long history) {
+        Key key = Key.of(history);
+        withinBudget(WorkflowTables.STEPS, key).forEach(row -> {
+            if (!row.value().webhook().isEmpty()) {
+                remove(WorkflowTables.WEBHOOKS, Key.of(row.value().webhook()).then(history));
+            }
+            remove(WorkflowTables.STEPS, row.key());
+        });
+        withinBudget(WorkflowTables.ENTRIES, key).forEach(row -> remove(WorkflowTables.ENTRIES, row.key()));
+        withinBudget(WorkflowTables.KEPT_EVENTS, key).forEach(row -> remove(WorkflowTables.KEPT_EVENTS, row.key()));
+        if (budget > 0) {
+            remove(WorkflowTables.UNUSED, key);
+        }
+    }
+
+    private void remove(Table<?> table, Key key) {
+        tables.remove(table, key);
+        budget--;
+    }
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.QueueExtension;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.Reports;
+import io.meridian.engine.queue.StoredMessage;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.Target;
+import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.engine.queue.workflow.model.Ending;
+import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Follows the messages of one run: decides whether to send them and with what, and reacts to their results. */
+final class Deliveries {
+    /** Long enough for a step that is still on its way, as from a host that answers before its function has run. */
+    private static final long NO_STEP_RETRY_MILLIS = 10_000;
+
+    private static final String NO_STEP =
+            "the workflow answered with success, but has neither submitted its next step nor ended the run";
+    private static final String NOT_A_WORKFLOW = "detected a non-workflow destination for trigger/invoke."
+            + " make sure you are sending the request to the correct endpoint";
+    private static final List<Header> JSON = List.of(new Header("Content-Type", "application/json"));
+
+    private final QueueState queue;
+    private final Runs runs;
+    private final Entries entries;
+    private final WorkflowLink link;
+    private final Run run;
+
+    /** A run is not removed before all its messages have finished. */
+    Deliveries(QueueState queue, WorkflowLink link) {
+        this.queue = queue;
+        this.runs = new Runs(queue);
+        this.entries = new Entries(queue);
+        this.link = link;
+        this.run = runs.get(link.run());
+    }
+
+    /** The step whose progress depends on this message; 0 if there is none, or none any more. */
+    private int stepAwaiting(Message message) {
+        if (!runs.isLive(run)) {
+            return 0;
+        }
+        if (link.role() != WorkflowLink.Role.ENTRY) {
+            return entries.step(run, link.entry()).result() == 0 ? link.entry() : 0;
+        }
+        Entry entry = runs.entry(run, link.entry());
+        return entry.messageId().equals(message.id()) && !entries.hasSuccessor(run, entry) ? entry.leadsTo() : 0;
+    }
+
+    /** The result of a parallel step that is not the last leads to no step, but the SDK's middleware observes it. */
+    private boolean isObsolete(Message message) {
+        boolean isObserved = link.role() == WorkflowLink.Role.ENTRY
+                && runs.isLive(run)
+                && runs.entry(run, link.entry()).leadsTo() == 0;
+        return link.role() != WorkflowLink.Role.FAILURE_CALLBACK && !isObserved && stepAwaiting(message) == 0;
+    }
+
+    /** A step names its run only by the id, so a run waits while an earlier one with its id is being delivered. */
+    QueueExtension.Admission admit(Message message) {
+        if (isObsolete(message)) {
+            return QueueExtension.Admission.DROP;
+        }
+        Key key = Key.of(run.number());
+        if (link.role() == WorkflowLink.Role.ENTRY && link.entry() == 0) {
+            if (queue.tables()
+                    .find(WorkflowTables.UNSENT, key)
+                    .filter(runs::isDelivering)
+                    .isPresent()) {
+                return QueueExtension.Admission.POSTPONE;
+            }
+            queue.tables().remove(WorkflowTables.UNSENT, key);
+        }
+        return QueueExtension.Admission.SEND;
+    }
+
+    /** About how long the list of entries in the message is; 0 if it has none, or the SDK fetches it. */
+    long listBytes() {
+        long bytes = link.role() == WorkflowLink.Role.ENTRY
+                ? runs.entry(run, link.entry()).position().listBytes()
+                : 0;
+        boolean isLazy =
+                bytes > WorkflowLimits.DELIVERED_BYTES_MAX && run.fetchesLazily() && EntryList.mayBeFetched(run);
+        return isLazy ? 0 : bytes;
+    }
+
+    Delivery prepare(Delivery plain) {
+        List<Header> own = new ArrayList<>(plain.ownHeaders());
+        if (link.role() != WorkflowLink.Role.CALL) {
+            own.addAll(WorkflowHeaders.of(run.id(), run.createdMillis()));
+            if (!run.options().labels().isEmpty()) {
+                own.add(new Header(
+                        WorkflowHeaders.LABEL, String.join(",", run.options().labels())));
+            }
+        }
+        if (link.role() != WorkflowLink.Role.ENTRY) {
+            return new Delivery(
+                    plain.claim(),
+                    plain.message(),
+                    plain.retried(),
+                    plain.headers(),
+                    own,
+                    plain.bodyBytes(),
+                    plain.body(),
+                    true);
+        }
+        own.add(new Header(WorkflowHeaders.PROTOCOL, "1"));
+        if (run.isProvisional() && link.entry() == 0) {
+            own.add(new Header(WorkflowHeaders.UNKNOWN_SDK, "true"));
+        }
+        long listBytes = listBytes();
+        boolean isLazy = listBytes == 0;
+        // The SDK goes by the last entry, so a delivery has the list up to its own entry, even in a retry.
+        Key history = Key.of(run.history());
+        List<Entry> list = isLazy
+                ? List.of()
+                : queue.tables()
+                        .ascending(WorkflowTables.ENTRIES, history, history.then(link.entry() + 1L))
+                        .map(Tables.Row::value)
+                        .toList();
+        return new Delivery(
+                plain.claim(),
+                plain.message(),
+                plain.retried(),
+                WorkflowHeaders.merged(JSON, plain.headers()),
+                own,
+                listBytes,
+                () -> isLazy ? Bytes.EMPTY : EntryList.of(list),
+                true);
+    }
+
+    /** Success without a next step would leave the run hanging, so it counts as a failure. */
+    Attempt review(Message message, Attempt attempt) {
+        boolean isDelivered = attempt.verdict() == Attempt.Verdict.DELIVERED;
+        if (link.role() == WorkflowLink.Role.FAILURE_CALLBACK) {
+            if (!isDelivered) {
+                new Failures(queue).onNoticeError(run, attempt.answer());
+            }
+            return attempt;
+        }
+        int step = stepAwaiting(message);
+        if (step == 0) {
+            // An obsolete message is dropped when it is next due.
+            return isObsolete(message) ? new Attempt(attempt.claim(), attempt.verdict(), 0, attempt.answer()) : attempt;
+        }
+        if (isDelivered && link.role() == WorkflowLink.Role.CALL) {
+            return attempt;
+        }
+        Attempt failed = isDelivered ? withoutStep(attempt) : attempt;
+        entries.recordError(run, step, failed.answer());
+        return failed;
+    }
+
+    private Attempt withoutStep(Attempt attempt) {
+        Answer answer = attempt.answer();
+        boolean isForeign = link.entry() == 0
+                && Header.find(answer.headers(), WorkflowHeaders.PROTOCOL).isEmpty();
+        return new Attempt(
+                attempt.claim(),
+                isForeign ? Attempt.Verdict.FATAL : Attempt.Verdict.RETRYABLE,
+                NO_STEP_RETRY_MILLIS,
+                new Answer(answer.status(), answer.headers(), answer.body(), isForeign ? NOT_A_WORKFLOW : NO_STEP));
+    }
+
+    void onFinished(StoredMessage stored, Answer last) {
+        Message message = stored.message();
+        Progress progress = stored.progress();
+        queue.tables().remove(WorkflowTables.MESSAGES, Key.of(run.number()).then(message.number()));
+        if (link.role() == WorkflowLink.Role.FAILURE_CALLBACK) {
+            new Failures(queue).onNoticeFinished(run, progress.stage(), last);
+        }
+        if (!runs.isLive(run)) {
+            new Cleanup(queue).retireIfUnused(run);
+        } else if (stepAwaiting(message) != 0) {
+            if (progress.stage() == Progress.Stage.CANCELED) {
+                runs.end(run, Ending.Outcome.CANCELED, Bytes.EMPTY);
+            } else if (link.role() == WorkflowLink.Role.CALL) {
+                reportCall(stored, last);
+            } else {
+                new Failures(queue).fail(run, message, progress.retried(), last);
+            }
+        }
+    }
+
+    /** Sends the response to a call to the workflow, whose SDK submits it as the step's result. */
+    private void reportCall(StoredMessage call, Answer last) {
+        // The SDK ignores a failure with retries left, so a call that has stopped early must report that it has none.
+        Message message = call.message();
+        MessageSpec exhausted = call.spec()
+                .withTarget(call.spec().target().withRetries(call.progress().retried(), ""));
+        Message source = new Message(
+                message.number(), message.nonce(), message.createdMillis(), message.notBeforeMillis(), 0, exhausted);
+        Bytes report = Reports.begin(new StoredMessage(source, call.progress()), last, Bytes.EMPTY)
+                .close('}')
+                .toBytes();
+        Target target = run.options().target();
+        List<Header> headers = WorkflowHeaders.merged(
+                WorkflowHeaders.merged(
+                        target.headers(),
+                        call.spec().callback().orElseThrow().target().headers()),
+                JSON);
+        Callback callback =
+                new Callback(target.withHeaders(WorkflowHeaders.without(headers, WorkflowHeaders.PROTOCOL)), 0);
+        MessageSpec spec = Reports.messageFor(callback, call.spec(), report)
+                .withFlowControl(run.options().flowControl())
+                .withLabels(run.options().labels());
+        var _ = runs.publish(run, WorkflowLink.Role.CALL_RESULT, link.entry(), spec, queue.nowMillis());
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.Publisher;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.FailedAttempt;
+import io.meridian.engine.queue.workflow.model.History;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.Step;
+import io.meridian.engine.queue.workflow.model.StepRecord;
+import java.util.Optional;
+
+/** Appends entries to a run's history, each with the message that delivers it, and keeps the records of its steps. */
+final class Entries {
+    /** Beyond this size of a run's step records, its errors are kept without their responses. */
+    private static final int STEP_BYTES_MAX = 4 << 20;
+
+    private final QueueState queue;
+    private final Tables tables;
+    private final Runs runs;
+
+    Entries(QueueState queue) {
+        this.queue = queue;
+        this.tables = queue.tables();
+        this.runs = new Runs(queue);
+    }
+
+    /** The message for an entry. It has no body, because the list is built when it is sent. */
+    static MessageSpec messageOf(MessageSpec options) {
+        return options.withCallbacks(Optional.empty(), Optional.empty());
+    }
+
+    /** Appends an entry; throws if the run would become too large. */
+    Entry append(Run run, Step step, boolean isPlan, Bytes body, long dueMillis) {
+        Entry.Position position = runs.lastEntry(run).position().after(step, isPlan, body);
+        Publisher.requireAtMost("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
+        Entry entry = deliver(run, new Entry("", queue.nowMillis(), dueMillis, step, isPlan, position, body), 0);
+        save(run, step(run, step.id()).withEntry(entry));
+        return entry;
+    }
+
+    /**
+     * Appends the result of a wait or an invocation. No client could be refused here, so a result that is too large
+     * fails the run.
+     *
+     * @param json from {@link #beginResult}
+     */
+    Optional<Entry> complete(Run run, Step step, JsonWriter json) {
+        Bytes body = json.close('}').toBytes();
+        if (runs.lastEntry(run).position().after(step, false, body).listBytes() > WorkflowLimits.LIST_BYTES_MAX) {
+            String error = "the result of step " + step.id() + " makes the run larger than "
+                    + WorkflowLimits.LIST_BYTES_MAX + " bytes";
+            recordError(run, step.id(), Answer.ofError(error));
+            new Failures(queue).fail(run, error);
+            return Optional.empty();
+        }
+        return Optional.of(append(run, step, false, body, queue.nowMillis()));
+    }
+
+    /** Writes a step as the SDK would, and leaves its object open for the result. */
+    static JsonWriter beginResult(Step step) {
+        return new JsonWriter()
+                .open('{')
+                .field("stepId", step.id())
+                .field("stepName", step.name())
+                .field("stepType", step.type())
+                .field("concurrent", step.concurrent());
+    }
+
+    /** Stores an entry with a new message, which supersedes any earlier one. */
+    Entry deliver(Run run, Entry entry, long delayMillis) {
+        long dueMillis = Math.max(entry.dueMillis(), queue.nowMillis() + delayMillis);
+        Message message =
+                runs.publish(run, WorkflowLink.Role.ENTRY, entry.index(), messageOf(run.options()), dueMillis);
+        Entry delivered = entry.deliveredBy(message.id());
+        save(run, delivered);
+        return delivered;
+    }
+
+    void save(Run run, Entry entry) {
+        tables.put(WorkflowTables.ENTRIES, Key.of(run.history()).then(entry.index()), entry);
+    }
+
+    /** Whether the SDK has submitted the step that an entry leads to. */
+    boolean hasSuccessor(Run run, Entry entry) {
+        StepRecord next = step(run, entry.leadsTo());
+        return next.result() != 0 || next.pendingTaskOf(run).isPresent() || (!entry.isPlan() && next.plan() != 0);
+    }
+
+    StepRecord step(Run run, int id) {
+        return tables.find(WorkflowTables.STEPS, Key.of(run.history()).then(id)).orElseGet(() -> StepRecord.empty(id));
+    }
+
+    void save(Run run, StepRecord step) {
+        Key key = Key.of(run.history()).then(step.id());
+        int before = tables.sizeOf(WorkflowTables.STEPS, key);
+        tables.put(WorkflowTables.STEPS, key, step);
+        History history = historyOf(run);
+        long bytes = history.stepBytes() + tables.sizeOf(WorkflowTables.STEPS, key) - before;
+        tables.put(WorkflowTables.HISTORIES, Key.of(run.history()), new History(history.run(), history.users(), bytes));
+    }
+
+    void recordError(Run run, int step, Answer answer) {
+        boolean hasRoom = !queue.isFull() && historyOf(run).stepBytes() < STEP_BYTES_MAX;
+        Answer kept = hasRoom ? answer.excerpt() : answer.withoutContent();
+        save(run, step(run, step).plus(new FailedAttempt(run.number(), queue.nowMillis(), kept)));
+    }
+
+    private History historyOf(Run run) {
+        return tables.get(WorkflowTables.HISTORIES, Key.of(run.history()));
+    }
+}

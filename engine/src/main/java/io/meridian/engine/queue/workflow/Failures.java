@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.Reports;
+import io.meridian.engine.queue.StoredMessage;
+import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.model.Message;
+import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.model.WorkflowLink;
+import io.meridian.engine.queue.workflow.model.Ending;
+import io.meridian.engine.queue.workflow.model.FailedAttempt;
+import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
+import java.util.List;
+import java.util.Optional;
+
+/** Fails runs: puts them into the dead-letter queue, and tells their failure callbacks. */
+final class Failures {
+    /** The failure function parses the response, which has a stack trace, so an excerpt would be too short. */
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
+
+    private static final String NO_FAILURE_FUNCTION = "Upstash-Workflow-Failure-Callback-Notfound";
+    private static final List<Header> MARKS = List.of(
+            new Header("Upstash-Workflow-Is-Failure", "true"),
+            new Header("Upstash-Workflow-Failure-Callback", "true"),
+            new Header("Content-Type", "application/json"));
+
+    private final QueueState queue;
+    private final Tables tables;
+    private final Runs runs;
+
+    Failures(QueueState queue) {
+        this.queue = queue;
+        this.tables = queue.tables();
+        this.runs = new Runs(queue);
+    }
+
+    /** Fails a live run for a reason other than a delivery. */
+    void fail(Run run, String error) {
+        long now = queue.nowMillis();
+        fail(run, new Message(0, 0, now, now, 0, run.options()), 0, Answer.ofError(error));
+    }
+
+    /** Fails a live run because one of its messages has failed. */
+    void fail(Run run, Message message, int retried, Answer last) {
+        runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
+        Message source = new Message(
+                message.number(),
+                message.nonce(),
+                message.createdMillis(),
+                message.notBeforeMillis(),
+                0,
+                MessageSpec.of(run.options().target(), Bytes.EMPTY));
+        Bytes body = last.body().slice(0, Math.min(last.body().length(), RESPONSE_BYTES_MAX));
+        Answer answer = new Answer(last.status(), last.excerpt().headers(), body, last.error());
+        Failure failure = new Failure(run.number(), queue.nowMillis(), source, retried, answer, true, Optional.empty());
+        tables.put(WorkflowTables.DEAD, Key.of(failure.millis()).then(run.number()), run.number());
+        save(failure);
+        sendNotice(run, failure);
+    }
+
+    /** Publishes the report of a failure, if the run has a failure callback. */
+    void sendNotice(Run run, Failure failure) {
+        MessageSpec options = run.options();
+        Callback given = options.failureCallback().orElse(null);
+        if (given == null) {
+            return;
+        }
+        List<Header> headers = WorkflowHeaders.merged(
+                WorkflowHeaders.without(given.target().headers(), WorkflowHeaders.PROTOCOL), MARKS);
+        MessageSpec spec = Reports.messageFor(
+                        new Callback(given.target().withHeaders(headers), 0), options, reportOf(run, failure))
+                .withFlowControl(options.flowControl())
+                .withLabels(options.labels())
+                .withWorkflow(new WorkflowLink(run.number(), WorkflowLink.Role.FAILURE_CALLBACK, 0));
+        String messageId = queue.messages()
+                .add(spec, queue.nowMillis() + given.delayMillis())
+                .id();
+        save(failure.with(Optional.of(new Failure.Notice(
+                messageId, given.target().url(), Failure.State.INPROGRESS, Answer.NONE, List.of()))));
+    }
+
+    private Bytes reportOf(Run run, Failure failure) {
+        Answer answer = failure.answer();
+        if (!answer.error().isEmpty()) {
+            // The SDK expects the form in which it reports its own errors.
+            Bytes json = new JsonWriter()
+                    .open('{')
+                    .field("error", "Error")
+                    .field("message", answer.error())
+                    .close('}')
+                    .toBytes();
+            answer = new Answer(answer.status(), answer.headers(), json, json.toString());
+        }
+        Progress progress = Progress.initial(0).withAttempts(0, failure.retried(), 0);
+        return Reports.begin(
+                        new StoredMessage(failure.source(), progress),
+                        answer,
+                        runs.entry(run, 0).body())
+                .field("dlqId", failure.deadLetterId())
+                .field("workflowRunId", run.id())
+                .field("workflowUrl", run.url())
+                .field("workflowCreatedAt", run.createdMillis())
+                .close('}')
+                .toBytes();
+    }
+
+    void onNoticeError(Run run, Answer answer) {
+        Failure failure = of(run);
+        Failure.Notice notice = failure.notice().orElseThrow();
+        FailedAttempt error = new FailedAttempt(run.number(), queue.nowMillis(), answer.excerpt());
+        save(failure.with(Optional.of(new Failure.Notice(
+                notice.messageId(), notice.url(), notice.state(), notice.answer(), error.after(notice.errors())))));
+    }
+
+    /** Records how the failure callback has ended. A workflow without a failure function counts as having none. */
+    void onNoticeFinished(Run run, Progress.Stage end, Answer last) {
+        Failure.State state =
+                switch (end) {
+                    case DELIVERED -> Failure.State.SUCCESS;
+                    case FAILED -> Failure.State.FAIL;
+                    default -> Failure.State.CANCELED;
+                };
+        Failure failure = of(run);
+        save(failure.with(failure.notice()
+                .filter(_ -> Header.find(last.headers(), NO_FAILURE_FUNCTION).isEmpty())
+                .map(sent -> new Failure.Notice(sent.messageId(), sent.url(), state, last.excerpt(), sent.errors()))));
+    }
+
+    /** Finds a run in the dead-letter queue by its {@link Failure#deadLetterId}. */
+    Optional<Failure> findDead(String id) {
+        try {
+            return tables.find(WorkflowTables.FAILURES, Key.of(Long.parseLong(id.substring(id.indexOf('-') + 1))))
+                    .filter(failure ->
+                            failure.isDeadLetter() && failure.deadLetterId().equals(id));
+        } catch (NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
+
+    Failure requireDead(String id) {
+        return findDead(id).orElseThrow(() -> QueueError.NOTFOUND.because("dead letter " + id + " not found"));
+    }
+
+    /** Takes a run out of the dead-letter queue. The caller retires it. */
+    void removeDead(Failure failure) {
+        tables.remove(WorkflowTables.DEAD, Key.of(failure.millis()).then(failure.run()));
+        save(failure.withoutDeadLetter());
+    }
+
+    private Failure of(Run run) {
+        return tables.get(WorkflowTables.FAILURES, Key.of(run.number()));
+    }
+
+    private void save(Failure failure) {
+        tables.put(WorkflowTables.FAILURES, Key.of(failure.run()), failure);
+    }
+}

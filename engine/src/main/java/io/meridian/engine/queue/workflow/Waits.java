@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.Timers;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.Step;
+import io.meridian.engine.queue.workflow.model.Task;
+import io.meridian.engine.queue.workflow.model.Waiter;
+import java.util.List;
+import java.util.Optional;
+
+/** Matches events with the steps that wait for them. An event and a timeout each remove the waiter, so one wins. */
+final class Waits {
+    /** Event ids of webhooks are random, so more than one row has the same only if a client repeats them on purpose. */
+    private static final int WEBHOOKS_PER_EVENT_MAX = 16;
+
+    private final QueueState queue;
+    private final Tables tables;
+    private final Runs runs;
+    private final Entries entries;
+
+    /** A webhook. Its URL names the run that created it, and stays valid for a run that resumes that one. */
+    record Webhook(String runId, long history) {}
+
+    Waits(QueueState queue) {
+        this.queue = queue;
+        this.tables = queue.tables();
+        this.runs = new Runs(queue);
+        this.entries = new Entries(queue);
+    }
+
+    /** Lets a step wait, or completes it at once with an event that was kept for its run. */
+    void begin(Run run, Step step, String eventId, long deadlineMillis) {
+        Task.Wait wait = new Task.Wait(eventId, deadlineMillis);
+        entries.save(run, entries.step(run, step.id()).with(Task.ofWait(run, step, queue.nowMillis(), wait)));
+        Optional<Tables.Row<Bytes>> kept =
+                tables.first(WorkflowTables.KEPT_EVENTS, Key.of(run.history()).then(eventId));
+        if (kept.isPresent()) {
+            tables.remove(WorkflowTables.KEPT_EVENTS, kept.get().key());
+            var _ = complete(run, step, eventId, Optional.of(kept.get().value()));
+            return;
+        }
+        Waiter waiter = new Waiter(queue.nextNumber(), run.number(), step, wait);
+        tables.put(WorkflowTables.WAITERS, Key.of(eventId).then(waiter.number()), waiter);
+        tables.put(WorkflowTables.RUN_WAITERS, runKeyOf(waiter), waiter);
+        queue.timers().move(alarmOf(waiter), 0, deadlineMillis);
+    }
+
+    /**
+     * Ends a wait with an event's data, or without any for a timeout.
+     *
+     * @return the entry with the result; empty if the run has ended
+     */
+    Optional<Entry> wake(Waiter waiter, Optional<Bytes> data) {
+        remove(waiter);
+        Run run = runs.get(waiter.run());
+        return runs.isLive(run) ? complete(run, waiter.step(), waiter.awaited().eventId(), data) : Optional.empty();
+    }
+
+    /** Older SDKs recognize the result of a wait by its event id. */
+    private Optional<Entry> complete(Run run, Step step, String eventId, Optional<Bytes> data) {
+        JsonWriter json = Entries.beginResult(step).field("waitEventId", eventId);
+        data.ifPresent(bytes -> json.name("out").base64(bytes));
+        return entries.complete(run, step, json.name("waitTimeout").raw(Bytes.of(Boolean.toString(data.isEmpty()))));
+    }
+
+    void onDeadline(Timers.Alarm alarm) {
+        var _ = wake(tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number())), Optional.empty());
+    }
+
+    void remove(Waiter waiter) {
+        tables.remove(WorkflowTables.WAITERS, Key.of(waiter.awaited().eventId()).then(waiter.number()));
+        tables.remove(WorkflowTables.RUN_WAITERS, runKeyOf(waiter));
+        queue.timers().move(alarmOf(waiter), waiter.awaited().deadlineMillis(), 0);
+    }
+
+    Optional<Waiter> firstWaiterOf(Run run, String eventId) {
+        return tables.first(WorkflowTables.RUN_WAITERS, Key.of(run.number()).then(eventId))
+                .map(Tables.Row::value);
+    }
+
+    /** Keeps an event for the next step of a run that waits for it. */
+    void keep(Run run, String eventId, Bytes data) {
+        List<Bytes> kept = keptOf(run);
+        long bytes = kept.stream().mapToLong(Bytes::length).sum() + data.length();
+        if (kept.size() >= WorkflowLimits.KEPT_EVENTS_MAX
+                || bytes > queue.limits().messageBytes()) {
+            throw QueueError.THROTTLED.because("the workflow run has too many events that it has not waited for yet");
+        }
+        tables.put(
+                WorkflowTables.KEPT_EVENTS, Key.of(run.history()).then(eventId).then(queue.nextNumber()), data);
+    }
+
+    List<Bytes> keptOf(Run run) {
+        return tables.rows(WorkflowTables.KEPT_EVENTS, Key.of(run.history()))
+                .map(Tables.Row::value)
+                .toList();
+    }
+
+    void addWebhook(Run run, Step step, String eventId) {
+        entries.save(run, entries.step(run, step.id()).withWebhook(eventId));
+        tables.put(WorkflowTables.WEBHOOKS, Key.of(eventId).then(run.history()), new Webhook(run.id(), run.history()));
+    }
+
+    /** The live run that a webhook's URL leads to. */
+    Optional<Run> runOfWebhook(String runId, String eventId) {
+        return tables.descending(
+                        WorkflowTables.WEBHOOKS,
+                        Key.of(eventId),
+                        Key.of(eventId).end())
+                .limit(WEBHOOKS_PER_EVENT_MAX)
+                .filter(row -> row.value().runId.equals(runId))
+                .findFirst()
+                .flatMap(row -> runs.findLiveOf(row.value().history));
+    }
+
+    private static Key runKeyOf(Waiter waiter) {
+        return Key.of(waiter.run()).then(waiter.awaited().eventId()).then(waiter.number());
+    }
+
+    private static Timers.Alarm alarmOf(Waiter waiter) {
+        return new Timers.Alarm(
+                Timers.Kind.WORKFLOW_WAIT, waiter.number(), waiter.awaited().eventId());
+    }
+}

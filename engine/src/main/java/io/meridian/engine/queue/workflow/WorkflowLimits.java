@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
+import io.meridian.engine.queue.Publisher;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.Target;
+
+/** The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level. */
+public final class WorkflowLimits {
+    public static final int STEPS_MAX = 1_000;
+
+    /** Of a run's list of entries as JSON, in which the bodies are base64. */
+    public static final int LIST_BYTES_MAX = 32 << 20;
+
+    /** A longer list is fetched by an SDK that can do so, since serverless hosts limit the size of requests. */
+    public static final int DELIVERED_BYTES_MAX = 3 << 20;
+
+    public static final int INVOKE_DEPTH_MAX = 100;
+
+    /** How many events a run keeps for later waits. Together they may be as large as one message. */
+    public static final int KEPT_EVENTS_MAX = 100;
+
+    /** How many waiters, runs or messages one operation changes. Each takes about ten rows. */
+    public static final int CHANGES_MAX = 100;
+
+    /** How many rows one query visits. */
+    static final int ROWS_MAX = 1_000;
+
+    /** An operation stops adding to its result, or to the memory that it takes, after this many bytes. */
+    static final int SLICE_BYTES = 1 << 20;
+
+    private WorkflowLimits() {}
+
+    /** The quotas of a request. The daily one does not apply, since it would stop runs that have begun. */
+    static void requireQuotas(QueueState queue, Target target, long delayMillis) {
+        QueueLimits limits = queue.limits();
+        Publisher.requireAtMost("maxRetries", target.retries(), limits.retries());
+        Publisher.requireAtMost(
+                "maxDelay", Math.ceilDiv(delayMillis, 1_000), Math.ceilDiv(limits.delayMillis(), 1_000));
+    }
+
+    /** A full database refuses only new runs. Those that have begun go on until it is far over its limit. */
+    static void requireMemoryToContinue(QueueState queue) {
+        if (queue.isOverdrawn()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+}
