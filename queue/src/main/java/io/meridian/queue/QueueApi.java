@@ -8,6 +8,7 @@ import io.meridian.queue.inspect.OverviewEndpoint;
 import io.meridian.queue.manage.ManageEndpoints;
 import io.meridian.queue.publish.KeyEndpoints;
 import io.meridian.queue.publish.PublishEndpoints;
+import io.meridian.queue.workflow.WorkflowEndpoints;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,7 +23,7 @@ public final class QueueApi {
                         PublishEndpoints.ALL,
                         KeyEndpoints.ALL,
                         // Workflows.
-                        List.of(),
+                        WorkflowEndpoints.all(),
                         // Messages, dead letters and the log.
                         MessageEndpoints.ALL,
                         DeadLetterEndpoints.ALL,

@@ -51,6 +51,7 @@ final class ArchitectureTest {
             engine.family.catalog
             engine.queue.model engine.queue engine.queue.inspect
             engine.queue.schedule engine.queue.manage
+            engine.queue.workflow.model engine.queue.workflow
             engine.family.queue engine.family
 
             metadata
@@ -80,7 +81,7 @@ final class ArchitectureTest {
             queue.destination
             queue.common queue.api queue.json queue.options
             queue.send
-            queue.inspect
+            queue.inspect queue.workflow
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.family.queue.Publish;
 import io.meridian.engine.family.queue.ReadGroupDefaults;
+import io.meridian.engine.family.queue.WorkflowBatches;
 import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.Header;
@@ -14,18 +14,23 @@ import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.Receipt;
+import io.meridian.engine.queue.workflow.WorkflowAction;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.manage.ScheduleEndpoints;
 import io.meridian.queue.options.PublishRequest;
+import io.meridian.queue.workflow.WorkflowActions;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Publishes single messages and batches. Each request is checked completely, and then stored by one operation. */
 public final class PublishEndpoints {
@@ -75,6 +80,8 @@ public final class PublishEndpoints {
                 .map(key -> Names.requireId(IDEMPOTENCY_KEY, ForwardedHeaders.textOf(key)));
         Map<String, List<Header>> groupDefaults = new HashMap<>();
         List<Publication> publications = new ArrayList<>();
+        List<WorkflowAction> actions = new ArrayList<>();
+        BitSet isAction = new BitSet();
         for (int i = 0; i < requests.size(); i++) {
             PublishRequest request = requests.get(i);
             if (request.namesGroup()) {
@@ -82,18 +89,29 @@ public final class PublishEndpoints {
                         request.destination(), name -> call.run(new ReadGroupDefaults(name))));
             }
             try {
-                publications.add(publicationOf(call, request, idempotencyKey, i));
+                check(call, request);
+                Optional<WorkflowAction> action = WorkflowActions.actionOf(call, request);
+                if (action.isPresent()) {
+                    actions.add(action.get());
+                    isAction.set(i);
+                } else {
+                    publications.add(publicationOf(call, request, idempotencyKey, i));
+                }
             } catch (CommandException invalid) {
                 throw requests.size() == 1
                         ? invalid
                         : new CommandException(invalid.reply().line() + " (item " + i + " of the batch)");
             }
         }
-        return call.run(new Publish(publications));
+        List<List<Receipt>> receipts = call.run(WorkflowBatches.of(publications, actions));
+        Iterator<List<Receipt>> ofPublications = receipts.iterator();
+        Iterator<List<Receipt>> ofActions = receipts.listIterator(publications.size());
+        return IntStream.range(0, requests.size())
+                .mapToObj(i -> isAction.get(i) ? ofActions.next() : ofPublications.next())
+                .toList();
     }
 
-    private static Publication publicationOf(
-            QueueCall call, PublishRequest request, Optional<String> idempotencyKey, int position) {
+    private static void check(QueueCall call, PublishRequest request) {
         if (request.options().find(ScheduleEndpoints.CRON).isPresent()) {
             throw QueueError.INVALID.because(
                     ScheduleEndpoints.CRON + " is not allowed in a batch; create the schedule with /v2/schedules");
@@ -101,6 +119,10 @@ public final class PublishEndpoints {
         // The operation checks this too, but only after the body has been replicated.
         Publisher.requireAtMost(
                 "maxMessageSize", request.body().length(), call.limits().messageBytes());
+    }
+
+    private static Publication publicationOf(
+            QueueCall call, PublishRequest request, Optional<String> idempotencyKey, int position) {
         return idempotencyKey
                 .map(key -> request.toIdempotentPublication(call, key, position))
                 .orElseGet(() -> request.toPublication(call));

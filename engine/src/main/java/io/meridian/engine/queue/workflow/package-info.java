@@ -7,9 +7,9 @@
  * first step that has none, and submits its result as the next entry.
  *
  * <pre>
- * Starts --&gt; Entries --&gt; Deliveries --&gt; the SDK --&gt; Submissions --&gt; Entries, Waits, a call, Starts (a child)
- *                            |                 '--&gt; Runs.end --&gt; Cleanup
- *                            '--&gt; Failures --&gt; Starts (resume, restart)
+ * Starts --&gt; Entries --&gt; Deliveries --&gt; the SDK --&gt; Submissions: an entry, a wait, a call or a child
+ *                        |              '--&gt; Runs.end --&gt; Cleanup
+ *                        '--&gt; Failures --&gt; Starts: resume or restart
  * </pre>
  *
  * <p>A run that has not ended always has an unfinished message, a waiter with a deadline, or a child, so it cannot

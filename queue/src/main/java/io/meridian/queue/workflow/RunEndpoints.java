@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue.workflow;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.model.Durations;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.workflow.EntryList;
+import io.meridian.engine.queue.workflow.RunOperations;
+import io.meridian.engine.queue.workflow.RunQueries;
+import io.meridian.engine.queue.workflow.WorkflowLimits;
+import io.meridian.engine.queue.workflow.model.Entry;
+import io.meridian.engine.queue.workflow.model.RunView;
+import io.meridian.engine.queue.workflow.model.Start;
+import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
+import io.meridian.http.HttpException;
+import io.meridian.http.Response;
+import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Parameters;
+import io.meridian.queue.json.Json;
+import io.meridian.queue.options.PublishRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Triggers runs without an SDK, ends and cancels them, and reads their entries and their log. */
+final class RunEndpoints {
+    static final List<QueueEndpoint> ALL = List.of(
+            QueueEndpoint.post("/v2/trigger/{destination...}", RunEndpoints::trigger),
+            QueueEndpoint.post("/v2/batch/trigger", RunEndpoints::triggerBatch),
+            QueueEndpoint.get("/v2/workflows/runs/{id}", RunEndpoints::fetch),
+            QueueEndpoint.delete("/v2/workflows/runs/{id}", RunEndpoints::end),
+            QueueEndpoint.delete("/v2/workflows/runs", RunEndpoints::cancel),
+            QueueEndpoint.get("/v2/workflows/events", RunEndpoints::log),
+            QueueEndpoint.get("/v2/workflows/logs", RunEndpoints::log),
+            QueueEndpoint.get("/v2/meridian/workflows/runs/{id}", RunEndpoints::await));
+
+    private static final int LOG_COUNT = 10;
+    private static final long WAIT_MILLIS_MAX = 30_000;
+    private static final long POLL_MILLIS_MIN = 20;
+    private static final long POLL_MILLIS_MAX = 500;
+
+    private RunEndpoints() {}
+
+    private static Response trigger(QueueCall call) {
+        RunOperations.Started started =
+                start(call, List.of(PublishRequest.of(call.request()))).getFirst();
+        return Json.response(
+                started.isDuplicate() ? HttpResponseStatus.ACCEPTED : HttpResponseStatus.OK, RunJson.of(started));
+    }
+
+    private static Response triggerBatch(QueueCall call) {
+        ArrayNode results = Json.array();
+        start(call, PublishRequest.batchOf(call.request())).forEach(started -> results.add(RunJson.of(started)));
+        return Json.response(HttpResponseStatus.CREATED, results);
+    }
+
+    private static List<RunOperations.Started> start(QueueCall call, List<PublishRequest> requests) {
+        List<Start> starts = new ArrayList<>();
+        for (PublishRequest request : requests) {
+            String id = request.options()
+                    .find(WorkflowHeaders.RUN_ID)
+                    .orElseGet(() -> "wfr_" + UUID.randomUUID().toString().replace("-", ""));
+            starts.add(WorkflowActions.startOf(call, id, request, true));
+        }
+        return call.run(new RunOperations.TriggerRuns(starts));
+    }
+
+    /** The SDK fetches a list that was too large to deliver. Status 404 tells it that the run is over. */
+    private static Response fetch(QueueCall call) {
+        String id = call.request().pathParameter("id");
+        RunView view = call.run(new RunQueries.ReadRun(id))
+                .filter(found -> found.ending().isEmpty())
+                .orElseThrow(() -> RunOperations.notFound(id));
+        if (!EntryList.mayBeFetched(view.run())) {
+            throw new HttpException(HttpResponseStatus.FORBIDDEN, "the entries of this run are redacted");
+        }
+        List<Entry> entries = RunSearch.entriesOf(call, view.run(), view.entries());
+        if (entries.isEmpty()) {
+            throw RunOperations.notFound(id);
+        }
+        return Response.of(
+                HttpResponseStatus.OK, Response.JSON, EntryList.of(entries).toArray());
+    }
+
+    /** With {@code cancel=false} the function has returned, and the body is its result. */
+    private static Response end(QueueCall call) {
+        String id = call.request().pathParameter("id");
+        Parameters parameters = Parameters.of(call.request().withBody(new byte[0]), Set.of("cancel"));
+        if (parameters.has("cancel") && !parameters.flag("cancel")) {
+            var _ = call.run(
+                    new RunOperations.FinishRun(id, Bytes.of(call.request().body())));
+            return Json.ok(Json.object());
+        }
+        if (call.run(new RunOperations.CancelRuns(List.of(id), List.of())) == 0) {
+            throw RunOperations.notFound(id);
+        }
+        return Json.ok(Json.object().put("cancelled", 1));
+    }
+
+    private static Response cancel(QueueCall call) {
+        Parameters parameters = RunSearch.parametersOf(call, "workflowRunIds", "workflowUrlExactMatch");
+        RunSearch search =
+                new RunSearch(call, RunQueries.Scope.LIVE, parameters, !parameters.flag("workflowUrlExactMatch"));
+        long limit = parameters.has("count") ? parameters.count(0) : Long.MAX_VALUE;
+        Optional<List<String>> ids = parameters.ids("workflowRunIds");
+        Changes canceled = new Changes(call, "runs were canceled");
+        if (ids.isPresent()) {
+            canceled.inParts(ids.get(), part -> new RunOperations.CancelRuns(part, List.of()));
+        } else {
+            // Newest first, so that runs which start meanwhile cannot keep the request going.
+            Optional<RunQueries.Cursor> next = Optional.empty();
+            do {
+                Optional<RunQueries.Cursor> after = next;
+                int count = (int) Math.min(limit - canceled.count(), WorkflowLimits.CHANGES_MAX);
+                RunQueries.Slice slice = canceled.attempt(() -> search.slice(after, count));
+                canceled.inParts(
+                        slice.matches().stream()
+                                .map(match -> match.view().run().number())
+                                .toList(),
+                        part -> new RunOperations.CancelRuns(List.of(), part));
+                next = slice.next();
+            } while (next.isPresent() && canceled.count() < limit);
+        }
+        return Json.ok(Json.object().put("cancelled", canceled.count()));
+    }
+
+    /** With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap. */
+    private static Response log(QueueCall call) {
+        Parameters parameters =
+                RunSearch.parametersOf(call, "groupBy", "state", "messageId", "cursor", "order", "steps");
+        if (!parameters.one("groupBy").orElse("workflowRunId").equals("workflowRunId")) {
+            throw QueueError.INVALID.because("the parameter 'groupBy' must be workflowRunId");
+        }
+        boolean hasSteps = !parameters.has("steps") || parameters.flag("steps");
+        ObjectNode page = Json.object();
+        ArrayNode runs = page.putArray("runs");
+        Optional<RunQueries.Cursor> next = new RunSearch(call, RunQueries.Scope.ALL, parameters, false)
+                .page(parameters.cursor(RunQueries.Cursor.class), parameters.count(LOG_COUNT), view -> {
+                    ObjectNode json = RunJson.of(view);
+                    if (hasSteps) {
+                        List<Entry> entries = RunSearch.entriesOf(call, view.run(), view.entries());
+                        if (entries.isEmpty()) {
+                            return 0;
+                        }
+                        json.set(
+                                "steps",
+                                new StepsJson(view, entries, RunSearch.stepsOf(call, view.run()), call.nowMillis())
+                                        .groups());
+                    } else {
+                        json.remove("workflowRunResponse");
+                    }
+                    runs.add(json);
+                    return Json.bytesOf(json).length;
+                });
+        return Json.ok(RunSearch.withCursor(page, next));
+    }
+
+    /** The state and result of the newest run with an id, as soon as it has ended or {@code wait} has passed. */
+    private static Response await(QueueCall call) {
+        String id = call.request().pathParameter("id");
+        long waitMillis = Parameters.of(call.request(), Set.of("wait"))
+                .one("wait")
+                .map(wait -> Durations.millisOf("wait", wait))
+                .orElse(0L);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, WAIT_MILLIS_MAX));
+        for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS_MAX)) {
+            RunView view = call.run(new RunQueries.ReadRun(id)).orElseThrow(() -> RunOperations.notFound(id));
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            if (view.ending().isPresent() || leftMillis <= 0 || !pause(Math.min(pauseMillis, leftMillis))) {
+                return Json.ok(RunJson.of(view));
+            }
+        }
+    }
+
+    /** Returns false if the node is stopping. */
+    private static boolean pause(long millis) {
+        try {
+            Thread.sleep(millis);
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
