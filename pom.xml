@@ -274,6 +274,17 @@
         <artifactId>cron-utils</artifactId>
         <version>9.2.1</version>
       </dependency>
+      <!-- Tests only: independent verifiers of the queue's signatures. -->
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>10.10</version>
+      </dependency>
+      <dependency>
+        <groupId>com.standardwebhooks</groupId>
+        <artifactId>standardwebhooks</artifactId>
+        <version>1.3.0</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
