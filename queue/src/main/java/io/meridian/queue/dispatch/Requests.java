@@ -67,6 +67,13 @@ final class Requests {
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
         var _ = sending.attempt().thenAcceptAsync(attempt -> ended(request, attempt), loop);
+        var _ = sending.bodyDropped().thenRunAsync(() -> bodyDropped(request), loop);
+    }
+
+    private void bodyDropped(Running request) {
+        share.release(0, request.chargedBytes);
+        request.chargedBytes = 0;
+        onRelease.run();
     }
 
     private void ended(Running request, Attempt attempt) {
@@ -76,9 +83,9 @@ final class Requests {
         stats.inFlight.decrementAndGet();
         stats.duration().add(System.nanoTime() - request.startNanos);
         if (request.hasFollowUp) {
-            finish(attempt, request.bodyBytes, () -> {});
+            finish(attempt, request.bodyBytes, request.sending::release);
         } else {
-            finish(withKeptAnswer(attempt), 0, () -> {});
+            finish(withKeptAnswer(attempt), 0, request.sending::release);
         }
         onRelease.run();
     }

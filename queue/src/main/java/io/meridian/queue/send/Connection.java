@@ -55,7 +55,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private int requests;
     private boolean isHeadRequest;
     private boolean isWritten;
-    private long writtenNanos;
+    private long progressNanos;
     private boolean hasResponseBytes;
 
     /** Starts to connect. The address is used as it is: nothing is resolved again. */
@@ -102,6 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         listener = responseListener;
         isHeadRequest = request.isHead();
         isWritten = false;
+        progressNanos = System.nanoTime();
         hasResponseBytes = false;
         write(request.head(), request.body());
     }
@@ -115,17 +116,27 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .writeBytes(body.array(), body.offset(), length);
         // A failed write needs no handling: reading then finds the response, or the end of the connection.
         channel.writeAndFlush(chunk).addListener(written -> {
-            if (written.isSuccess() && length == body.length()) {
-                isWritten = true;
-                writtenNanos = System.nanoTime();
-            } else if (written.isSuccess() && listener != null) {
-                write(Bytes.EMPTY, body.slice(length, body.length()));
+            if (written.isSuccess()) {
+                progressNanos = System.nanoTime();
+                isWritten = length == body.length();
+                if (!isWritten && listener != null) {
+                    write(Bytes.EMPTY, body.slice(length, body.length()));
+                }
             }
         });
     }
 
     boolean isOpen() {
         return channel.isActive();
+    }
+
+    boolean isWritten() {
+        return isWritten;
+    }
+
+    /** Whether the socket has taken nothing of an incomplete request for this long. */
+    boolean isStalledFor(long millis) {
+        return !isWritten && System.nanoTime() - progressNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     boolean hasResponseBytes() {
@@ -137,7 +148,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * means that it had the request and failed on it.
      */
     boolean mayHaveBeenStale() {
-        return requests > 1 && (!isWritten || System.nanoTime() - writtenNanos < CROSSING_NANOS);
+        return requests > 1 && (!isWritten || System.nanoTime() - progressNanos < CROSSING_NANOS);
     }
 
     void setReading(boolean isReading) {

@@ -5,6 +5,7 @@ import io.meridian.queue.destination.Destination;
 import io.meridian.queue.destination.DestinationRules;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,19 +60,28 @@ final class Dialer {
     }
 
     void dial() {
+        CompletableFuture<?> current = shared.cluster().whenCurrent(destination.port());
+        if (current.isDone()) {
+            resolve();
+        } else {
+            var _ = current.thenRun(() -> later(this::resolve));
+        }
+    }
+
+    private void resolve() {
         if (!rules.needsLookup(destination)) {
             connectToAllowed(destination.fixedAddresses());
             return;
         }
         var _ = shared.lookups()
                 .resolve(key.database(), destination.url().host())
-                .whenComplete((addresses, failure) -> loop.tryExecute(() -> listener.proceed(() -> {
+                .whenComplete((addresses, failure) -> later(() -> {
                     if (failure == null) {
                         connectToAllowed(addresses);
                     } else {
                         listener.failed(NetworkErrors.ofLookup(destination.url().host(), failure));
                     }
-                })));
+                }));
     }
 
     void cancel() {
@@ -97,7 +107,7 @@ final class Dialer {
         // If no socket could be created, Netty calls this listener on a thread of its own.
         connection
                 .connected()
-                .addListener(result -> loop.tryExecute(() -> listener.proceed(() -> {
+                .addListener(result -> later(() -> {
                     if (result.isSuccess()) {
                         secure(connection);
                     } else if (isLast) {
@@ -105,7 +115,7 @@ final class Dialer {
                     } else {
                         connect(addresses.subList(1, addresses.size()));
                     }
-                })));
+                }));
     }
 
     private void secure(Connection connection) {
@@ -124,6 +134,11 @@ final class Dialer {
         } else {
             opened(connection);
         }
+    }
+
+    /** Continues on the event loop, from any thread. */
+    private void later(Runnable step) {
+        loop.tryExecute(() -> listener.proceed(step));
     }
 
     private void opened(Connection connection) {

@@ -34,6 +34,7 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
     /** A response up to this size never waits for the budget. The number of requests in flight bounds these. */
     private static final int UNBUDGETED_BYTES = 16 << 10;
 
+    private static final long CHECK_MILLIS = 1_000;
     private static final int INTERIM_RESPONSES_MAX = 1_000;
     private static final Pattern KEEP_ALIVE_SECONDS = Pattern.compile("timeout=([0-9]{1,6})");
 
@@ -44,10 +45,13 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
     private final QueuePolicy policy;
     private final ResponseBody body;
     private final CompletableFuture<Attempt> attempt = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> bodyDropped = new CompletableFuture<>();
 
     private boolean isFinished;
-    private @Nullable Future<?> timeout;
-    private @Nullable Future<?> drainTimeout;
+    private long startNanos;
+    private long timeoutMillis;
+    private @Nullable Future<?> timer;
+    private @Nullable Future<?> drainTimer;
     private @Nullable SignedRequest request;
     private @Nullable Dialer dialer;
     private @Nullable Connection connection;
@@ -69,6 +73,19 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
     @Override
     public CompletableFuture<Attempt> attempt() {
         return attempt;
+    }
+
+    @Override
+    public CompletableFuture<?> bodyDropped() {
+        return bodyDropped;
+    }
+
+    /** Any thread may call this, because the reservation no longer changes once the attempt is complete. */
+    @Override
+    public void release() {
+        if (reservation != null) {
+            reservation.release();
+        }
     }
 
     void submit() {
@@ -111,8 +128,9 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         }
         long own = delivery.message().spec().target().timeoutMillis();
         long limit = policy.limits().timeoutMillis();
-        long millis = own > 0 ? Math.min(own, limit) : limit;
-        timeout = cutAfter(millis);
+        timeoutMillis = own > 0 ? Math.min(own, limit) : limit;
+        startNanos = System.nanoTime();
+        timer = after(Math.min(timeoutMillis, CHECK_MILLIS), this::check);
         dialer = new Dialer(loop, database, destination, loop.rules(policy.allowedDestinations()), this);
         if (delivery.bodyBytes() <= INLINE_BODY_BYTES) {
             signed(sign(destination, loop.signer()));
@@ -175,6 +193,13 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
     private void receivedContent(HttpResponse head, HttpContent content) {
         Connection current = requireNonNull(connection);
         body.add(content.content());
+        if (body.memoryBytes() > UNBUDGETED_BYTES) {
+            if (reservation == null) {
+                Runnable resume = () -> loop.tryExecute(() -> proceed(() -> current.setReading(true)));
+                reservation = loop.shared().budget().open(database, resume);
+            }
+            current.setReading(reservation.resize(body.memoryBytes()));
+        }
         if (content instanceof LastHttpContent) {
             Attempt result = verdict();
             if (HttpUtil.isKeepAlive(head)) {
@@ -184,12 +209,6 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
             finish(result);
         } else if (body.isTooLong()) {
             finish(verdict());
-        } else if (body.memoryBytes() > UNBUDGETED_BYTES) {
-            if (reservation == null) {
-                Runnable resume = () -> loop.tryExecute(() -> proceed(() -> current.setReading(true)));
-                reservation = loop.shared().budget().open(database, resume);
-            }
-            current.setReading(reservation.resize(body.memoryBytes()));
         }
     }
 
@@ -202,8 +221,8 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
 
     @Override
     public void awaitsMore() {
-        if (response != null && drainTimeout == null && !delivery.needsResponseBody()) {
-            drainTimeout = cutAfter(loop.shared().settings().drainMillis());
+        if (response != null && drainTimer == null && !delivery.needsResponseBody()) {
+            drainTimer = after(loop.shared().settings().drainMillis(), () -> cut("the response's body is too slow"));
         }
     }
 
@@ -229,9 +248,25 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         requireNonNull(dialer).dial();
     }
 
-    private Future<?> cutAfter(long millis) {
-        Runnable expire = () -> proceed(() -> cut("no complete response within the timeout of " + millis + " ms"));
-        return loop.thread().schedule(expire, millis, TimeUnit.MILLISECONDS);
+    /** Runs every second while the request is needed, and then at the timeout. Most attempts end before it does. */
+    private void check() {
+        long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        long stallMillis = loop.shared().settings().stallMillis();
+        if (leftMillis <= 0) {
+            cut("no complete response within the timeout of " + timeoutMillis + " ms");
+        } else if (connection != null && connection.isStalledFor(stallMillis)) {
+            cut("the receiver has not read the request for " + stallMillis + " ms");
+        } else if (connection != null && connection.isWritten() && !connection.mayHaveBeenStale()) {
+            request = null;
+            timer = after(leftMillis, this::check);
+            bodyDropped.complete(true);
+        } else {
+            timer = after(Math.min(leftMillis, CHECK_MILLIS), this::check);
+        }
+    }
+
+    private Future<?> after(long millis, Runnable step) {
+        return loop.thread().schedule(() -> proceed(step), millis, TimeUnit.MILLISECONDS);
     }
 
     /** Ends the attempt before the response is complete. */
@@ -278,18 +313,16 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
             return;
         }
         isFinished = true;
+        request = null;
         try {
             loop.remove(this);
-            cancel(timeout);
-            cancel(drainTimeout);
+            cancel(timer);
+            cancel(drainTimer);
             if (dialer != null) {
                 dialer.cancel();
             }
             if (connection != null) {
                 connection.close();
-            }
-            if (reservation != null) {
-                reservation.release();
             }
         } finally {
             attempt.complete(result);

@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.SequencedSet;
 
 /**
- * Bounds the memory of the response bodies that a node is receiving, in total and for each database. Thread-safe.
+ * Bounds the memory of the response bodies that a node is receiving or has yet to store, in total and for each
+ * database. Thread-safe.
  *
  * <p>Beyond a bound, responses stop reading until memory is released. The oldest one goes on, or else responses that
- * are all incomplete would wait for each other. So each bound can be exceeded by one body.
+ * are all incomplete would wait for each other. So a database can exceed its share by one body. That excess does
+ * not count against the node, because a single large response would otherwise pause all other databases.
  */
 final class ResponseBudget {
     private static final int DATABASE_SHARE = 4;
 
     private final long limitBytes;
+    private final long shareBytes;
     private final Usage node = new Usage();
     private final Map<String, Usage> databases = new HashMap<>();
 
@@ -26,6 +29,7 @@ final class ResponseBudget {
 
     ResponseBudget(long limitBytes) {
         this.limitBytes = limitBytes;
+        this.shareBytes = limitBytes / DATABASE_SHARE;
     }
 
     /**
@@ -58,9 +62,7 @@ final class ResponseBudget {
         /** Records the memory that the response now holds, and returns whether it may go on reading. */
         boolean resize(long newBytes) {
             synchronized (ResponseBudget.this) {
-                usage.bytes += newBytes - bytes;
-                node.bytes += newBytes - bytes;
-                bytes = newBytes;
+                charge(newBytes);
                 isPaused = !mayRead();
                 return !isPaused;
             }
@@ -68,8 +70,10 @@ final class ResponseBudget {
 
         void release() {
             synchronized (ResponseBudget.this) {
-                resize(0);
-                node.byAge.remove(this);
+                if (!node.byAge.remove(this)) {
+                    return;
+                }
+                charge(0);
                 usage.byAge.remove(this);
                 if (usage.byAge.isEmpty()) {
                     databases.remove(database);
@@ -83,8 +87,15 @@ final class ResponseBudget {
             }
         }
 
+        private void charge(long newBytes) {
+            node.bytes -= Math.min(usage.bytes, shareBytes);
+            usage.bytes += newBytes - bytes;
+            node.bytes += Math.min(usage.bytes, shareBytes);
+            bytes = newBytes;
+        }
+
         private boolean mayRead() {
-            return isWithin(usage, limitBytes / DATABASE_SHARE) && isWithin(node, limitBytes);
+            return isWithin(usage, shareBytes) && isWithin(node, limitBytes);
         }
 
         private boolean isWithin(Usage used, long limit) {

@@ -26,10 +26,6 @@ public final class Sender implements AutoCloseable {
     // Guarded by the monitor.
     private boolean isClosed;
 
-    public Sender(ClusterPorts cluster, LongSupplier wallMillis) {
-        this(cluster, wallMillis, SenderSettings.DEFAULT);
-    }
-
     public Sender(ClusterPorts cluster, LongSupplier wallMillis, SenderSettings settings) {
         this.shared = new SendLoop.Shared(
                 settings,
@@ -77,6 +73,14 @@ public final class Sender implements AutoCloseable {
     }
 
     private record Unsent(CompletableFuture<Attempt> attempt) implements Sending {
+        @Override
+        public CompletableFuture<?> bodyDropped() {
+            return attempt;
+        }
+
+        @Override
+        public void release() {}
+
         @Override
         public void abort() {}
     }

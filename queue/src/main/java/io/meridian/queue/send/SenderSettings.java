@@ -10,26 +10,21 @@ import java.util.List;
  *
  * @param authorities trusted in addition to the JDK's trust store
  * @param connectMillis the time for each of: resolving a name, connecting, and the TLS handshake
+ * @param stallMillis how long a receiver may read nothing of a request that is being written
  * @param drainMillis how long the body of a response may take if only an excerpt of it is needed
  * @param idleMillis how long an unused connection stays open
- * @param responseBytes the memory for response bodies that are being received; a database gets a quarter
+ * @param responseBytes the memory for response bodies until they are stored; a database gets a quarter
  */
 public record SenderSettings(
         Resolver resolver,
         List<X509Certificate> authorities,
         int connectMillis,
+        long stallMillis,
         long drainMillis,
         long idleMillis,
         long responseBytes) {
-    public static final SenderSettings DEFAULT = new SenderSettings(
-            Resolver.SYSTEM,
-            List.of(),
-            10_000,
-            10_000,
-            30_000,
-            Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
-
-    public SenderSettings withAuthorities(List<X509Certificate> others) {
-        return new SenderSettings(resolver, others, connectMillis, drainMillis, idleMillis, responseBytes);
+    /** The system's resolver, and the standard timeouts. */
+    public static SenderSettings of(List<X509Certificate> authorities, long responseBytes) {
+        return new SenderSettings(Resolver.SYSTEM, authorities, 10_000, 30_000, 10_000, 30_000, responseBytes);
     }
 }

@@ -9,6 +9,12 @@ public interface Sending {
     /** Always completes normally, usually on an event loop: callbacks must not block. */
     CompletableFuture<Attempt> attempt();
 
+    /** Completes if the sender drops the request's body while it still waits for the response. */
+    CompletableFuture<?> bodyDropped();
+
+    /** Frees the response's memory in the sender's budget. Call it once the completed attempt is no longer needed. */
+    void release();
+
     /** Ends the attempt as returned, unless the response's status has arrived already and decides it. Idempotent. */
     void abort();
 }

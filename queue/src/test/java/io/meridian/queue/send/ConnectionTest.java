@@ -9,6 +9,7 @@ import static io.meridian.queue.send.SenderFixture.delivery;
 import static io.meridian.queue.send.SenderFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Attempt.Verdict;
 import io.meridian.engine.queue.model.Target;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -153,6 +155,27 @@ final class ConnectionTest {
         assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
         assertThat(attempt.answer().status()).isZero();
         assertThat(attempt.answer().error()).contains("timeout of 100 ms");
+    }
+
+    @Test
+    @Tag("long")
+    void aReceiverThatReadsAndHangsHoldsNoBody() throws Exception {
+        ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().awaitClose());
+        Sending sending = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        sending.bodyDropped().get();
+        assertThat(sending.attempt()).isNotDone();
+    }
+
+    @Test
+    @Tag("long")
+    void aReceiverThatStopsReadingFailsTheAttempt() throws Exception {
+        fixture.stallMillis = 100;
+        CountDownLatch done = new CountDownLatch(1);
+        ScriptedReceiver receiver = fixture.receiver(_ -> done.await());
+        Attempt attempt = fixture.send(message(receiver.url()).withBody(Bytes.of(new byte[60 << 20])));
+        done.countDown();
+        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.answer().error()).contains("has not read the request");
     }
 
     @Test

@@ -17,7 +17,7 @@ final class ResponseBudgetTest {
         ResponseBudget.Reservation younger = open("a");
         assertThat(younger.resize(100)).isTrue();
         assertThat(younger.resize(101)).isFalse();
-        assertThat(oldest.resize(150)).isTrue();
+        assertThat(oldest.resize(1_000)).isTrue();
         assertThat(open("b").resize(100)).isTrue();
 
         oldest.release();
@@ -27,13 +27,14 @@ final class ResponseBudgetTest {
     @Test
     void aFullNodeLetsOnlyItsOldestResponseRead() {
         ResponseBudget.Reservation oldest = open("a");
-        assertThat(oldest.resize(400)).isTrue();
-        assertThat(open("b").resize(1)).isFalse();
-        assertThat(open("c").resize(1)).isFalse();
+        assertThat(oldest.resize(100)).isTrue();
+        assertThat(List.of("b", "c", "d")).allMatch(database -> open(database).resize(100));
+        assertThat(open("e").resize(1)).isFalse();
+        assertThat(open("f").resize(1)).isFalse();
         assertThat(oldest.resize(500)).isTrue();
 
         oldest.release();
-        assertThat(resumed).containsExactly("b", "c");
+        assertThat(resumed).containsExactly("e", "f");
     }
 
     private ResponseBudget.Reservation open(String database) {

@@ -8,6 +8,7 @@ import static io.meridian.queue.send.SenderFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Attempt.Verdict;
@@ -144,8 +145,31 @@ final class ResponseTest {
         List<Sending> all = IntStream.range(0, 12)
                 .mapToObj(i -> fixture.start("db" + i % 3, delivery(message(receiver.url()), 0, true)))
                 .toList();
+        all.forEach(sending -> {
+            var _ = sending.attempt().thenRun(sending::release);
+        });
         assertThat(all.stream().map(SenderFixture::await))
                 .allMatch(attempt -> attempt.answer().body().length() == 500_000);
+    }
+
+    @Test
+    void aResponseHoldsItsMemoryUntilItIsReleased() throws Exception {
+        fixture.responseBytes = 4 << 20;
+        ScriptedReceiver receiver =
+                fixture.receiver(always("HTTP/1.1 200 OK\r\nContent-Length: 2000000\r\n\r\n" + "x".repeat(2_000_000)));
+        Delivery delivery = delivery(message(receiver.url()), 0, true);
+        Sending first = fixture.start("main", delivery);
+        first.attempt().join();
+        Sending second = fixture.start("main", delivery);
+        assertThat(SenderFixture.await(fixture.start("other", delivery))
+                        .answer()
+                        .body()
+                        .length())
+                .isEqualTo(2_000_000);
+        assertThat(second.attempt()).isNotDone();
+
+        first.release();
+        assertThat(SenderFixture.await(second).answer().body().length()).isEqualTo(2_000_000);
     }
 
     @Test

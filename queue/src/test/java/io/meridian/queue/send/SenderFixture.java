@@ -37,6 +37,7 @@ final class SenderFixture implements AfterEachCallback {
     List<String> rules = DestinationRules.LOOPBACK_ONLY;
     List<X509Certificate> authorities = List.of();
     boolean signsStandardWebhooks;
+    long stallMillis = 60_000;
     long drainMillis = 60_000;
     long idleMillis = 60_000;
     long responseBytes = 64 << 20;
@@ -62,7 +63,9 @@ final class SenderFixture implements AfterEachCallback {
     }
 
     static Attempt await(Sending sending) {
-        return sending.attempt().orTimeout(60, TimeUnit.SECONDS).join();
+        Attempt attempt = sending.attempt().orTimeout(60, TimeUnit.SECONDS).join();
+        sending.release();
+        return attempt;
     }
 
     ScriptedReceiver receiver(ScriptedReceiver.Script script) throws IOException {
@@ -79,7 +82,8 @@ final class SenderFixture implements AfterEachCallback {
             sender = new Sender(
                     (address, port) -> cluster.contains(address, port),
                     System::currentTimeMillis,
-                    new SenderSettings(this::resolve, authorities, 30_000, drainMillis, idleMillis, responseBytes));
+                    new SenderSettings(
+                            this::resolve, authorities, 30_000, stallMillis, drainMillis, idleMillis, responseBytes));
         }
         return sender;
     }

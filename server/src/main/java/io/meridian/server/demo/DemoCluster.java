@@ -2,6 +2,7 @@
 package io.meridian.server.demo;
 
 import io.meridian.metadata.HostPort;
+import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.ExitCode;
@@ -152,6 +153,7 @@ public final class DemoCluster implements AutoCloseable {
         }
         shared = Optional.of(new Serving.Shared(
                 addresses,
+                new ProcessPorts(),
                 settings.wideArea().between(regions),
                 peerThreads,
                 loops,

@@ -6,12 +6,14 @@ import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.dispatch.DispatchStats;
 import io.meridian.queue.dispatch.Dispatcher;
 import io.meridian.queue.send.Sender;
+import io.meridian.queue.send.SenderSettings;
 import io.meridian.router.Router;
 import io.meridian.server.config.NodeConfig;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ public final class DeliveryParts implements AutoCloseable {
 
     /** The bodies of the requests may use up to 1/N of the heap. */
     private static final long BODIES_HEAP_DIVISOR = 16;
+
+    /** The bodies of the responses may use up to 1/N of the heap. */
+    private static final long RESPONSES_HEAP_DIVISOR = 32;
 
     /** How long a stopping node keeps its groups, in which nothing is delivered meanwhile, for its requests to end. */
     private static final Duration KEEP_LEADING = Duration.ofMillis(200);
@@ -43,7 +48,9 @@ public final class DeliveryParts implements AutoCloseable {
         this.config = config;
         this.store = store;
         this.sender = new Sender(
-                ports, () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()));
+                ports,
+                () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()),
+                SenderSettings.of(List.of(), heapBytes / RESPONSES_HEAP_DIVISOR));
         this.dispatcher = new Dispatcher(
                 router, sender, policies::of, new Dispatcher.Limits(REQUESTS_MAX, heapBytes / BODIES_HEAP_DIVISOR));
     }

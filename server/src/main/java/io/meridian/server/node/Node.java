@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,6 +147,10 @@ public final class Node implements AutoCloseable {
         this.admin = admin;
         started("admin port", admin);
         Serving.Shared shared = given.orElseGet(() -> startSharedResources());
+        // Deliveries start before the other ports open.
+        Stream.of(adminAddress(), config.listen().resp(), config.listen().rest())
+                .forEach(at -> registerPort(shared, at.port()));
+        config.management().listen().ifPresent(at -> registerPort(shared, at.port()));
         permanentComponents = components.size();
         requireHeap(shared.heapBytes());
         Discovery discovery = new Discovery(config.control(), shared.addresses());
@@ -153,6 +158,11 @@ public final class Node implements AutoCloseable {
             endpoints = "admin " + adminAddress();
             runInBackground(() -> retryUntilServing(discovery, shared));
         }
+    }
+
+    /** Keeps the queue from delivering to a port. One that was configured as 0 is registered again once it is known. */
+    private void registerPort(Serving.Shared shared, int port) {
+        started("port registration", shared.ports().add(port));
     }
 
     /** Starts serving if this node is a member; otherwise records why not, and returns false. */
@@ -308,6 +318,8 @@ public final class Node implements AutoCloseable {
         Serving serving = serving(found, shared);
         this.serving = serving;
         started("frontends and store", serving);
+        registerPort(shared, serving.respAddress().getPort());
+        registerPort(shared, serving.restAddress().getPort());
         serving.registerHealthChecks(health);
         new ServingMeters(meters).measure(serving);
         WanMeters.measure(serving.replicas().regions(), meters);
@@ -390,6 +402,7 @@ public final class Node implements AutoCloseable {
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
             startConsole(config.management().listen().get(), serving, databaseBackups);
+            registerPort(shared, consoleAddress.orElseThrow().port());
         }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
         started("doctor", doctor.attach(serving.store(), serving::topology, operations));

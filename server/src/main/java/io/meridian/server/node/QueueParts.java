@@ -2,11 +2,16 @@
 package io.meridian.server.node;
 
 import io.meridian.http.HttpException;
+import io.meridian.metadata.Topology;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.QueueApi;
 import io.meridian.queue.common.QueuePolicies;
+import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.common.UserIds;
 import io.meridian.queue.destination.ClusterPorts;
+import io.meridian.queue.destination.DestinationRules;
+import io.meridian.queue.destination.NodePorts;
+import io.meridian.queue.destination.Resolver;
 import io.meridian.queue.gateway.QueueGateway;
 import io.meridian.rest.RestService;
 import io.meridian.router.Router;
@@ -14,20 +19,39 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.server.config.QueueSettings;
 import io.meridian.store.Store;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Wires the components of the message queue. */
 public final class QueueParts implements AutoCloseable {
     /** Encoded results may use up to 1/N of the heap. Decoding and rendering take several times as much. */
     private static final long RESULTS_HEAP_DIVISOR = 64;
 
+    /** Bounded, because all rules come from the configuration. */
+    private final Map<List<String>, DestinationRules> parsedRules = new ConcurrentHashMap<>();
+
+    private final ClusterPorts clusterPorts;
     private final QueuePolicies policies;
     private final UserIds userIds;
     private final RestService restService;
     private final DeliveryParts deliveries;
 
-    QueueParts(NodeConfig config, long heapBytes, Store store, Router router, CatalogParts catalog) {
+    QueueParts(
+            NodeConfig config,
+            Serving.Shared shared,
+            Supplier<Topology> topology,
+            Store store,
+            Router router,
+            CatalogParts catalog)
+            throws IOException {
+        long heapBytes = shared.heapBytes();
+        this.clusterPorts =
+                new NodePorts(shared.ports(), () -> topology.get().nodes(), Resolver.SYSTEM, System::nanoTime);
         QueueSettings settings = config.queue();
         this.policies = new QueuePolicies(
                 settings.standard(),
@@ -42,11 +66,7 @@ public final class QueueParts implements AutoCloseable {
                 ? serviceOf(new QueueGateway(
                         QueueApi.endpoints(),
                         new QueueGateway.Backend(
-                                router,
-                                policies,
-                                userIds,
-                                (_, _) -> Optional.empty(),
-                                heapBytes / RESULTS_HEAP_DIVISOR)))
+                                router, policies, userIds, this::refusalOf, heapBytes / RESULTS_HEAP_DIVISOR)))
                 : new RestService(
                         QueueGateway::serves,
                         _ -> {
@@ -54,8 +74,14 @@ public final class QueueParts implements AutoCloseable {
                         },
                         (_, _) -> CompletableFuture.failedFuture(disabled()),
                         _ -> CompletableFuture.failedFuture(disabled()));
-        this.deliveries = new DeliveryParts(config, heapBytes, store, router, policies, ClusterPorts.NONE);
+        this.deliveries = new DeliveryParts(config, heapBytes, store, router, policies, clusterPorts);
         deliveries.tick();
+    }
+
+    private Optional<String> refusalOf(QueuePolicy policy, String url) {
+        return parsedRules
+                .computeIfAbsent(policy.allowedDestinations(), DestinationRules::parse)
+                .refusalOf(url, clusterPorts);
     }
 
     private static RestService serviceOf(QueueGateway gateway) {
@@ -76,6 +102,10 @@ public final class QueueParts implements AutoCloseable {
 
     public DeliveryParts deliveries() {
         return deliveries;
+    }
+
+    public ClusterPorts clusterPorts() {
+        return clusterPorts;
     }
 
     public UserIds userIds() {

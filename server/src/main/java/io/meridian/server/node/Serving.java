@@ -15,6 +15,7 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.Topology;
+import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.resp.RespServer;
 import io.meridian.rest.RestMount;
 import io.meridian.rest.RestServer;
@@ -118,12 +119,14 @@ public final class Serving implements AutoCloseable {
      * The resources that the nodes of one process share.
      *
      * @param addresses the peer addresses; a node adds its own once it listens
+     * @param ports those on which the nodes listen, and to which the queue must not deliver
      * @param delay simulated latency between nodes
      * @param nodes how many nodes share the heap
      * @param wall the wall clock that the node's groups use
      */
     public record Shared(
             PeerAddresses addresses,
+            ProcessPorts ports,
             LinkDelay delay,
             TransportThreads peerThreads,
             EventLoops loops,
@@ -137,6 +140,7 @@ public final class Serving implements AutoCloseable {
             }
             return new Shared(
                     addresses,
+                    new ProcessPorts(),
                     LinkDelay.NONE,
                     TransportThreads.start(Math.max(1, config.eventLoops() / 2)),
                     EventLoops.start(config.eventLoops()),
@@ -229,7 +233,7 @@ public final class Serving implements AutoCloseable {
             this.catalog = opened(new CatalogParts(config, store, router, records.join()));
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
-            this.queue = opened(new QueueParts(config, shared.heapBytes(), store, router, catalog));
+            this.queue = opened(new QueueParts(config, shared, metadata::topology, store, router, catalog));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -448,6 +452,7 @@ public final class Serving implements AutoCloseable {
                         shared.peerThreads(),
                         options,
                         tls))));
+        opened(shared.ports().add(server.port()));
         if (peer.port() == 0) {
             shared.addresses().put(config.node().name(), peer.host(), server.port());
         }

@@ -3,6 +3,7 @@ package io.meridian.server.testing;
 
 import io.grpc.ManagedChannel;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -51,6 +52,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, Integer> respPorts = new ConcurrentHashMap<>();
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final PeerAddresses addresses = new PeerAddresses();
+    private final ProcessPorts listeningPorts = new ProcessPorts();
     // The nodes that are not in the plan, and whether each requests to join on its own.
     private final Map<String, Boolean> addedNodes = new ConcurrentHashMap<>();
     private final Map<String, Duration> clocksAhead = new ConcurrentHashMap<>();
@@ -143,6 +145,7 @@ public final class LocalCluster implements AutoCloseable {
                             config,
                             Optional.of(new Serving.Shared(
                                     addressBook,
+                                    listeningPorts,
                                     delay(),
                                     peerThreads,
                                     loops,
