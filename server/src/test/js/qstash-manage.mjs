@@ -240,6 +240,8 @@ check("deleting a queue cancels its messages, and frees its name", async () => {
 
   await queue.enqueue({ url, body: "new" });
   assert.deepEqual(await bodiesAt("/deleted", 1), ["new"]);
+  const canceled = () => client.logs({ filter: { queueName: "deleted", state: "CANCELED", count: 200 } });
+  await until("all cancellations", async () => (await canceled()).logs.length === 150);
 });
 
 check("invalid settings of a queue are refused", async () => {

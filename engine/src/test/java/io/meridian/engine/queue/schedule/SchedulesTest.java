@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
@@ -43,7 +44,17 @@ class SchedulesTest {
     private final TestQueue queue = new TestQueue();
 
     private long nextMinute() {
-        return (queue.redis.nowMillis() / MINUTE + 1) * MINUTE;
+        return (queue.state().nowMillis() / MINUTE + 1) * MINUTE;
+    }
+
+    private void passToNextMinute() {
+        queue.redis.pass(nextMinute() - queue.state().nowMillis());
+    }
+
+    private void setClockBack(long millis) {
+        queue.redis.precedeWrites(new Section.ClockOffset(millis));
+        assertThat(dueTicks().ticks()).isEmpty();
+        assertThat(queue.state().nowMillis()).isEqualTo(queue.redis.nowMillis() - millis);
     }
 
     private String put(String id, MessageSpec spec) {
@@ -62,7 +73,7 @@ class SchedulesTest {
     }
 
     private FireTicks ticksOfNextMinute() {
-        queue.redis.nowIs(nextMinute());
+        passToNextMinute();
         return dueTicks();
     }
 
@@ -167,6 +178,56 @@ class SchedulesTest {
     }
 
     @Test
+    void clockThatJumpsBackRepeatsNoTick() {
+        put("s", spec("a"));
+        assertThat(queue.run(ticksOfNextMinute())).isOne();
+        setClockBack(2 * MINUTE);
+        put("s", spec("a"));
+
+        assertThat(IntStream.range(0, 3).map(_ -> queue.run(ticksOfNextMinute())))
+                .containsExactly(0, 0, 1);
+    }
+
+    @Test
+    void replacingRestartsAScheduleThatAWrongClockHasLeftFarInTheFuture() {
+        put("s", spec("a"));
+        assertThat(queue.run(ticksOfNextMinute())).isOne();
+        setClockBack(100_000 * MINUTE);
+        put("s", spec("a"));
+
+        assertThat(queue.run(ticksOfNextMinute())).isOne();
+    }
+
+    @Test
+    void tickWaitsForMemoryAndThenStandsForAllThatWereMissed() {
+        put("large", spec("x".repeat(200_000)));
+        put("small", spec("a"));
+        long dueMillis = nextMinute();
+        queue.redis.precedeWrites(new Section.Budget(100_000));
+        assertThat(queue.run(ticksOfNextMinute())).isOne();
+        assertThat(get("large").error()).startsWith("OOM");
+        queue.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
+        assertThat(queue.run(ticksOfNextMinute())).isZero();
+
+        queue.redis.precedeWrites();
+        assertThat(queue.run(ticksOfNextMinute())).isEqualTo(2);
+        assertThat(queue.claim())
+                .extracting(sent -> sent.message().spec().origin().tickMillis() - dueMillis)
+                .containsExactlyInAnyOrder(0L, 0L, MINUTE);
+        assertThat(get("large").next()).isEqualTo(Schedule.Next.at(nextMinute()));
+    }
+
+    @Test
+    void delayIsAddedToEachTick() {
+        queue.run(new PutSchedule("s", CRON, nextMinute(), new Template(spec("a"), 250)));
+        queue.run(ticksOfNextMinute());
+        queue.redis.pass(249);
+        assertThat(queue.claim()).isEmpty();
+        queue.redis.pass(1);
+        assertThat(queue.claim()).hasSize(1);
+    }
+
+    @Test
     void outcomesOfTheLastTickAreRecorded() {
         addGroup(3);
         put("s", toGroup().withTarget(Target.of("group").withRetries(0, "")));
@@ -249,7 +310,7 @@ class SchedulesTest {
     void oneOperationPublishesABoundedNumberOfMessages() {
         addGroup(100);
         IntStream.range(0, 5).forEach(i -> put("s" + i, toGroup()));
-        queue.redis.nowIs(nextMinute());
+        passToNextMinute();
 
         assertThat(fireUntilNothingIsDue()).containsExactly(2, 2, 1);
     }
