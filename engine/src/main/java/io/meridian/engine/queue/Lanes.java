@@ -48,8 +48,19 @@ public final class Lanes {
 
     /** Adds a message to the end of its lane, and returns its ticket. */
     long append(Message message) {
+        return insert(message, queue.nextNumber());
+    }
+
+    /**
+     * Puts a message that has had its turn ahead of those that have not, and returns its ticket. That is the message's
+     * number, which was drawn before its earlier ticket and before those of all that waited behind it.
+     */
+    long prepend(Message message) {
+        return insert(message, message.number());
+    }
+
+    private long insert(Message message, long ticket) {
         Lane lane = of(message.spec());
-        long ticket = queue.nextNumber();
         tables.put(QueueTables.LANE_LINES, Key.of(lane.name()).then(ticket), message.number());
         save(lane.plus(1, 0));
         return ticket;

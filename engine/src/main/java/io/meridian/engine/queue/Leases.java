@@ -146,9 +146,14 @@ final class Leases {
     /**
      * Takes back the holder's messages, whose alarm has been removed. They are sent again without using a retry.
      *
+     * @param graceMillis see {@link Sync#graceMillis}
      * @return whether all are back; otherwise the lease expires again in a moment
      */
-    boolean expire() {
+    boolean expire(long graceMillis) {
+        if (graceMillis > 0) {
+            extend(graceMillis);
+            return false;
+        }
         for (Claim claim : claims().limit(EXPIRIES_MAX).toList()) {
             if (!interrupt(claim)) {
                 // Its callbacks have copied its body, which may be huge.
@@ -159,10 +164,14 @@ final class Leases {
             tables.remove(QueueTables.LEASES, Key.of(holder));
             return true;
         }
-        Lease rest = new Lease(find().orElseThrow().sequence, queue.nowMillis() + 1);
-        tables.put(QueueTables.LEASES, Key.of(holder), rest);
-        queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), 0, rest.untilMillis);
+        extend(1);
         return false;
+    }
+
+    private void extend(long millis) {
+        Lease longer = new Lease(find().orElseThrow().sequence, queue.nowMillis() + millis);
+        tables.put(QueueTables.LEASES, Key.of(holder), longer);
+        queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), 0, longer.untilMillis);
     }
 
     /** Ends a claim whose result is lost; returns false if that has made its message fail. */

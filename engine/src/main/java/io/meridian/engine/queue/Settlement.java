@@ -37,7 +37,7 @@ final class Settlement {
         if (progress.isCancelRequested() && reported.verdict() != Attempt.Verdict.DELIVERED) {
             messages.finish(stored, Stage.CANCELED, reported.answer());
         } else if (reported.verdict() == Attempt.Verdict.RETURNED) {
-            messages.schedule(stored.with(progress.withDue(queue.nowMillis() + reported.retryDelayMillis())));
+            putBack(stored, reported.retryDelayMillis());
         } else {
             Attempt attempt = reported;
             for (QueueExtension extension : queue.extensions()) {
@@ -46,6 +46,16 @@ final class Settlement {
             conclude(stored, attempt);
         }
         queue.fifoQueues().afterAttempt(stored.message());
+    }
+
+    /** Lets a message be sent again without using a retry. Unless it must wait, it keeps its place in its lane. */
+    private void putBack(StoredMessage stored, long delayMillis) {
+        Progress progress = stored.progress();
+        if (delayMillis > 0) {
+            messages.schedule(stored.with(progress.withDue(queue.nowMillis() + delayMillis)));
+        } else {
+            messages.save(stored.with(progress.at(Stage.READY, queue.lanes().prepend(stored.message()), 0)));
+        }
     }
 
     private void conclude(StoredMessage attempted, Attempt attempt) {
@@ -59,8 +69,8 @@ final class Settlement {
         Progress progress = stored.progress();
         if (attempt.verdict() == Attempt.Verdict.RETRYABLE
                 && progress.retried() < stored.spec().target().retries()) {
-            Progress next = progress.withAttempts(
-                    queue.nowMillis() + attempt.retryDelayMillis(), progress.retried() + 1, progress.interruptions());
+            Progress next =
+                    progress.withAttempts(queue.nowMillis() + attempt.retryDelayMillis(), progress.retried() + 1, 0);
             messages.schedule(messages.logged(stored.with(next), Event.State.RETRY));
             return;
         }
@@ -81,7 +91,11 @@ final class Settlement {
         if (callback.isEmpty() || source.spec().workflow().isPresent()) {
             return source;
         }
-        Bytes report = Reports.begin(source, answer, source.spec().body())
+        // Nothing can refuse an attempt, and the reports of all requests in flight could take gigabytes.
+        boolean isCut = queue.isOverdrawn();
+        Bytes body = source.spec().body();
+        Bytes quoted = isCut ? body.slice(0, Math.min(body.length(), Answer.EXCERPT_BYTES)) : body;
+        Bytes report = Reports.begin(source, isCut ? answer.excerpt() : answer, quoted)
                 .field("dlqId", deadLetterId)
                 .close('}')
                 .toBytes();

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param claimsMax 0 for a dispatcher that has no capacity, or no longer leads the group
  * @param handlesAlarms false for a dispatcher that no longer leads the group
  * @param bytesMax the limit on the claimed bodies, each counted by {@link Delivery#chargedBytes}
+ * @param graceMillis how much longer other holders' expired leases last. A group that has just got a leader may have
+ *     had none for a while, and a holder that survived needs a moment to report
  */
 public record Sync(
         long holder,
@@ -26,7 +28,8 @@ public record Sync(
         Optional<List<Claim>> held,
         int claimsMax,
         boolean handlesAlarms,
-        long bytesMax)
+        long bytesMax,
+        long graceMillis)
         implements QueueOperation.Write<Sync.Result> {
     /** How long a holder's claims last after its latest operation. */
     public static final long LEASE_MILLIS = 15_000;
@@ -45,7 +48,7 @@ public record Sync(
     public record Result(
             List<Claim> claims, List<Claim> revoked, List<DueTick> ticks, long neededBytes, int expiredLeases) {}
 
-    /** An operation that claims messages of any size. */
+    /** An operation that claims messages of any size, and grants no grace. */
     public Sync(
             long holder,
             long sequence,
@@ -53,7 +56,7 @@ public record Sync(
             Optional<List<Claim>> held,
             int claimsMax,
             boolean handlesAlarms) {
-        this(holder, sequence, attempts, held, claimsMax, handlesAlarms, Long.MAX_VALUE);
+        this(holder, sequence, attempts, held, claimsMax, handlesAlarms, Long.MAX_VALUE, 0);
     }
 
     @Override
@@ -83,7 +86,7 @@ public record Sync(
                 case MESSAGE -> queue.messages().schedule(queue.messages().get(alarm.number()));
                 case LEASE -> {
                     // This holder is evidently alive, and renews its lease afterwards.
-                    if (alarm.number() != holder && new Leases(queue, alarm.number()).expire()) {
+                    if (alarm.number() != holder && new Leases(queue, alarm.number()).expire(graceMillis)) {
                         expiredLeases++;
                     }
                 }

@@ -8,7 +8,7 @@ package io.meridian.engine.queue.model;
  * @param ticket its place in its lane while it is ready, and its claim's token while it is active
  * @param holder the dispatcher that is sending it
  * @param retried how many attempts have failed and been followed by a retry
- * @param interruptions how often its holder's lease has expired
+ * @param interruptions how often its holder's lease has expired since its last complete attempt
  * @param pendingCallbacks how many unfinished messages have this one as their parent
  * @param deadMillis when it became a dead letter, while it is one
  */
