@@ -209,7 +209,7 @@ class QueueSimulationTest {
                     random.nextInt(5),
                     random.nextInt(5) > 0,
                     sometimes(0L).orElse(Long.MAX_VALUE),
- sometimes(3_000L).orElse(0L));
+                    sometimes(3_000L).orElse(0L));
             sent.add(sync);
             if (random.nextInt(20) > 0) {
                 List<Claim> claims = queue.run(sync).claims();

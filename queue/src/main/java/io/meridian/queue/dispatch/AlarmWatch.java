@@ -7,6 +7,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.queue.Sync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class AlarmWatch {
     /** How soon a new leader that cannot be read yet is tried again. */
     private static final long RETRY_MILLIS = 50;
 
+    /** Longer than another node takes to find a new leader and to report to it. */
+    private static final long GRACE_MILLIS = 4_000;
+
     private final Replica replica;
     private final DispatchLoop loop;
     private final Listener listener;
@@ -38,6 +42,7 @@ final class AlarmWatch {
     private volatile long earliestMillis;
 
     private volatile boolean looksAhead;
+    private volatile long leaderChangeNanos = System.nanoTime();
 
     private @Nullable Future<?> timer;
     private boolean isReading;
@@ -64,7 +69,15 @@ final class AlarmWatch {
         this.scanSoon = loop.coalescing(this::scan);
         Effects.Name alarms = Effects.ALARMS;
         this.unregister = replica.whenChanged(alarms.database(), alarms.number(), alarms.key(), this::refresh);
-        replica.onLeaderChange(this::refresh);
+        replica.onLeaderChange(() -> {
+            leaderChangeNanos = System.nanoTime();
+            refresh();
+        });
+    }
+
+    /** See {@link Sync#graceMillis}. */
+    long graceMillis() {
+        return Math.max(0, GRACE_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderChangeNanos));
     }
 
     /** Has the alarms read again. Any thread may call this. */

@@ -45,8 +45,8 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** How often the alarms of a database are handled while it can claim nothing for lack of capacity. */
     private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Claims that arrive later than this would bunch up with those of the next rate window. */
-    private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The least delay after which a claim with a rate limit counts as stale. */
+    private static final long STALE_MILLIS_MIN = 500;
 
     private static final Backoff WITH_CLAIMS = Backoff.exponential(Duration.ofMillis(20), Duration.ofMillis(500));
     private static final Backoff WITHOUT_CLAIMS = Backoff.exponential(Duration.ofMillis(20), Duration.ofSeconds(10));
@@ -74,8 +74,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** Whether a Sync is in flight, whose result the alarms may not show yet. */
     private boolean isSyncing;
 
+    private boolean isClaiming;
     private int failures;
-    private boolean wasStale;
+    private boolean hadStaleClaims;
     private boolean isClosed;
 
     DatabaseDispatch(DispatchContext node, Database database, GroupOutbox outbox) {
@@ -148,7 +149,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     private boolean isRenewalDue() {
-        return lease.isInDoubt() || (!requests.isEmpty() && lease.isRenewalDue());
+        return lease.isInDoubt() || (!requests.isEmpty() && lease.mustReconcile());
     }
 
     private boolean mustReport() {
@@ -195,13 +196,13 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
     private void resume() {
         isBusy = false;
-        isSyncing = false;
-        node.refreshAlarms(outbox);
+        node.watchOf(outbox).ifPresent(AlarmWatch::refresh);
         advance();
     }
 
-    boolean hasRunning() {
-        return requests.hasRunning();
+    /** Whether a request is running, or may be about to start. */
+    boolean isDelivering() {
+        return requests.hasRunning() || isClaiming;
     }
 
     /** Whether the group has, or may have, claims in this dispatcher's name, or waits for its ticks. */
@@ -241,16 +242,23 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         Round() {
             boolean mayClaim = mayClaim();
             this.grant = mayClaim ? demand.reserve() : Demand.Grant.NONE;
-            if (grant.requests() > 0 && !node.databasesWithKeys.contains(database.id())) {
+            isClaiming = grant.requests() > 0;
+            if (isClaiming && !node.databasesWithKeys.contains(database.id())) {
                 add(new SigningKeyOperations.InitSigningKeys(policy.initialKeys()));
             }
             if (hasTicks) {
                 add(Ticks.operationFor(ticks, node.nowMillis()));
             }
             List<Attempt> report = requests.nextReport(Math.min(REPORT_BYTES, attemptBytesMax()), attemptBytesMax());
-            Optional<List<Claim>> held = isRenewalDue() ? Optional.of(requests.heldBesides(report)) : Optional.empty();
-            this.sync =
-                    new Sync(node.holder, node.nextSequence(), report, held, grant.requests(), mayClaim, grant.bytes());
+            this.sync = new Sync(
+                    node.holder,
+                    node.nextSequence(),
+                    report,
+                    lease.mustReconcile() ? Optional.of(requests.heldBesides(report)) : Optional.empty(),
+                    grant.requests(),
+                    mayClaim,
+                    grant.bytes(),
+                    node.watchOf(outbox).map(AlarmWatch::graceMillis).orElse(0L));
             add(sync);
         }
 
@@ -275,12 +283,17 @@ final class DatabaseDispatch implements GroupOutbox.Source {
 
         private void fail(boolean mayBeApplied, String reason) {
             node.stats.failedSyncs.incrementAndGet();
-            demand.release(grant);
-            isSyncing = false;
-            if (mayBeApplied && grant.requests() > 0) {
+            if (mayBeApplied && isClaiming) {
                 lease.doubt();
             }
+            end();
             retryLater(reason);
+        }
+
+        private void end() {
+            demand.release(grant);
+            isSyncing = false;
+            isClaiming = false;
         }
 
         @Override
@@ -308,48 +321,52 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
 
         private void accept(Sync.Result result) {
-            failures = 0;
             requests.reported(sync.attempts());
-            lease.renewed(startNanos, sync.held().isPresent() || requests.isEmpty());
+            lease.renewed(startNanos, sync.held().isPresent());
             result.revoked().forEach(requests::abort);
             node.stats.expiredLeases.addAndGet(result.expiredLeases());
             // Ticks that are dropped here, or whose operation has failed, are handed out again.
             if (hasTicks || !result.ticks().isEmpty()) {
                 ticks = result.ticks();
             }
+            if (isClaiming) {
+                // The next scan of the alarms tells whether there is more.
+                isDue = result.neededBytes() > 0;
+                demand.adapt(grant, result);
+            }
             if (sync.handlesAlarms()) {
                 alarmsHandledNanos = System.nanoTime();
-                demand.adapt(grant, result);
-                isDue = result.neededBytes() > 0 || (isDue && grant.requests() == 0);
-                if (!result.claims().isEmpty() || !isDue) {
-                    dueSinceNanos = alarmsHandledNanos;
-                }
+            }
+            if (!result.claims().isEmpty()) {
+                dueSinceNanos = alarmsHandledNanos;
             }
         }
 
         private void start(List<Claim> claims, Optional<ClaimedMessages> read) {
-            demand.release(grant);
+            end();
             SigningKeys keys = read.flatMap(ClaimedMessages::keys).orElse(null);
-            if (keys != null && node.mayClaim && !isClosed && !lease.isEnding()) {
+            if (keys != null && node.maySend && !isClosed && !lease.isEnding()) {
                 node.databasesWithKeys.add(database.id());
                 send(read.orElseThrow(), keys);
             } else if (!claims.isEmpty()) {
                 node.databasesWithKeys.remove(database.id());
                 claims.forEach(claim -> requests.addUnsent(Attempt.returned(claim, 0)));
-                isSyncing = false;
                 retryLater("its claimed messages cannot be read");
                 return;
             }
+            failures = 0;
             resume();
         }
 
         private void send(ClaimedMessages messages, SigningKeys keys) {
             // Not twice in a row: a group that is always slow delays all windows alike, and must still deliver.
-            wasStale = !wasStale && System.nanoTime() - startNanos > STALE_NANOS;
+            long ageMillis = hadStaleClaims ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            hadStaleClaims = false;
             messages.unsendable().forEach(requests::addUnsent);
             for (ClaimedMessages.Sendable next : messages.sendable()) {
                 Delivery delivery = next.delivery();
-                if (wasStale && hasRateLimit(delivery)) {
+                if (isStale(delivery, ageMillis)) {
+                    hadStaleClaims = true;
                     requests.addUnsent(Attempt.returned(delivery.claim(), 0));
                 } else {
                     node.stats.lateness().add(TimeUnit.MILLISECONDS.toNanos(next.lateMillis()));
@@ -358,11 +375,12 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             }
         }
 
-        private static boolean hasRateLimit(Delivery delivery) {
+        /** Whether the request would arrive together with those of a later rate window, and so exceed the rate. */
+        private static boolean isStale(Delivery delivery, long ageMillis) {
             return delivery.message()
                     .spec()
                     .flowControl()
-                    .filter(limits -> limits.rate() > 0)
+                    .filter(flow -> flow.rate() > 0 && ageMillis > Math.max(STALE_MILLIS_MIN, flow.periodMillis() / 2))
                     .isPresent();
         }
     }

@@ -53,9 +53,6 @@ final class Demand {
 
     /** Asks for more next time if a Sync has used all of its grant. */
     void adapt(Grant grant, Sync.Result result) {
-        if (grant.requests == 0) {
-            return;
-        }
         if (result.claims().size() == grant.requests) {
             requests = Math.min(REQUESTS_MAX, requests * GROWTH);
         }

@@ -43,6 +43,9 @@ final class DispatchContext {
     /** False once the node is stopping. Any thread may change it. */
     volatile boolean mayClaim = true;
 
+    /** False once a stopping node has aborted its requests. */
+    boolean maySend = true;
+
     private final InternalReader routes;
     private final Map<GroupRoute, GroupOutbox> outboxes = new HashMap<>();
 
@@ -87,9 +90,9 @@ final class DispatchContext {
                         outbox.isIdle() && !routes.route(outbox.route().name()).equals(Optional.of(outbox.route())));
     }
 
-    /** Has the alarms of a group read again, if this node leads it. */
-    void refreshAlarms(GroupOutbox outbox) {
-        outbox.localLeader().map(watches::get).ifPresent(AlarmWatch::refresh);
+    /** The watch on a group's alarms, if this node leads it. */
+    Optional<AlarmWatch> watchOf(GroupOutbox outbox) {
+        return outbox.localLeader().map(watches::get);
     }
 
     /** Runs an action once a request has ended and it is that action's turn. */

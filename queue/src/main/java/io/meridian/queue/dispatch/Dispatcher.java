@@ -134,14 +134,14 @@ public final class Dispatcher implements AutoCloseable {
         node.stats.overdueMillis = TimeUnit.NANOSECONDS.toMillis(overdueNanos);
     }
 
-    /** Starts no more requests. Those in flight go on, and are reported. */
+    /** Claims no more messages. The claimed ones are still sent and reported. */
     public void stopClaiming() {
         node.mayClaim = false;
     }
 
     /** Waits until no request is running, and returns false if some still are after the timeout. */
     public boolean awaitRequests(Duration timeout) throws InterruptedException {
-        return awaitNone(DatabaseDispatch::hasRunning, timeout);
+        return awaitNone(DatabaseDispatch::isDelivering, timeout);
     }
 
     /**
@@ -149,7 +149,10 @@ public final class Dispatcher implements AutoCloseable {
      * Returns false if they do not after the timeout; those messages are sent again when their leases have expired.
      */
     public boolean handBack(Duration timeout) throws InterruptedException {
-        node.loop.execute(() -> active.values().forEach(DatabaseDispatch::abortAll));
+        node.loop.execute(() -> {
+            node.maySend = false;
+            active.values().forEach(DatabaseDispatch::abortAll);
+        });
         return awaitNone(DatabaseDispatch::hasObligations, timeout);
     }
 

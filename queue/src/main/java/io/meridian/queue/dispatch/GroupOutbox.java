@@ -32,6 +32,9 @@ final class GroupOutbox {
 
     private static final long LOCAL_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A large batch gets one second more for each megabyte. */
+    private static final long ANSWER_NANOS_PER_BYTE = 1_000;
+
     /** How long a refusal for lack of disk space is assumed to hold. */
     private static final long DISK_FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -129,7 +132,7 @@ final class GroupOutbox {
     void timeOutOverdue() {
         for (Batch batch : List.copyOf(inFlight)) {
             long limitNanos = batch.node().equals(router.self()) ? LOCAL_ANSWER_NANOS : REMOTE_ANSWER_NANOS;
-            if (System.nanoTime() - batch.sentNanos > limitNanos) {
+            if (System.nanoTime() - batch.sentNanos > limitNanos + batch.bytes * ANSWER_NANOS_PER_BYTE) {
                 // Its proposer is not reused: a leader that holds this batch back would hold back the next one too.
                 inFlight.remove(batch);
                 batch.failParts(CommandBatch.Outcome.UNKNOWN, "its leader does not answer");
@@ -146,6 +149,7 @@ final class GroupOutbox {
         final List<Writes> parts;
         final InternalProposer proposer;
         final long sentNanos = System.nanoTime();
+        long bytes;
 
         Batch(List<Writes> parts, InternalProposer proposer) {
             super(route);
@@ -161,6 +165,7 @@ final class GroupOutbox {
                             part.database(), 0, router.commands().require(line).spec(), line);
                 }
             }
+            bytes = batch.bytes().length();
         }
 
         @Override

@@ -12,7 +12,10 @@ final class Lease {
     private static final long USABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Sync.LEASE_MILLIS - 1_000);
 
     private long renewedNanos = System.nanoTime();
-    private long reconciledNanos = renewedNanos;
+
+    /** The first Sync lists the claims too: a late one may have left some, and no holder expires its own lease. */
+    private long reconciledNanos = renewedNanos - RENEWAL_NANOS;
+
     private boolean isInDoubt;
     private boolean isAbandoned;
 
@@ -36,8 +39,8 @@ final class Lease {
     }
 
     /** Whether it is time to list the held claims, which also reveals those that have been canceled. */
-    boolean isRenewalDue() {
-        return System.nanoTime() - reconciledNanos >= RENEWAL_NANOS;
+    boolean mustReconcile() {
+        return isInDoubt || System.nanoTime() - reconciledNanos >= RENEWAL_NANOS;
     }
 
     boolean isEnding() {
