@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * can be rejected before it has changed anything.
  */
 final class Rehearsal {
-    /** About 10,000 small messages, or 32 MiB of large ones. Changing it needs a feature level. */
+    /** About 2,500 small messages, or 32 MiB of large ones. Changing it needs a feature level. */
     private static final long WORK_UNITS_MAX = 1 << 19;
 
     private static final Reply.Failure TOO_MUCH_WORK =

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keyspace for one command. Its keys never expire, and cause no keyspace notifications. */
 final class HiddenKeys implements HiddenKeyspace {
-    /** The work units of one lookup or change. */
-    private static final int ACCESS_WORK_UNITS = 4;
+    /** The work units of one lookup or change, which takes about 2 microseconds with its encoding. */
+    private static final int ACCESS_WORK_UNITS = 16;
 
     /** Present while only some of the hidden keys have arrived from another group. */
     static final Bytes INCOMPLETE = Bytes.of(new byte[] {(byte) Table.INCOMPLETE_TAG});
