@@ -72,6 +72,7 @@ function RestoreDialog({ backup, onClose }: { backup: Backup; onClose: () => voi
         <strong>All keys and functions are replaced</strong> by the {plural(backup.keys, "key")} of{" "}
         {formatDateTime(backup.creation_time * 1000)}. Later writes are lost. Users and settings stay.
       </p>
+      <p>The message queue is replaced too, with its undelivered messages, and starts paused.</p>
       <p className="muted">While the keys are loaded, commands get the error LOADING.</p>
     </ConfirmDialog>
   );

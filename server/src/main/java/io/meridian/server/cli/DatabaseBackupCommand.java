@@ -139,7 +139,8 @@ final class DatabaseBackupCommand implements Runnable {
 
     @Command(
             name = "restore",
-            description = "Replaces a database's keys and functions with those of a backup. This cannot be undone.",
+            description =
+                    "Replaces a database's keys, functions and queue with those of a backup. This cannot be undone.",
             mixinStandardHelpOptions = true,
             footer = {"", "The backup may be of any database with the same owner. " + WAITS})
     static final class Restore extends OfDatabase {
@@ -177,6 +178,11 @@ final class DatabaseBackupCommand implements Runnable {
         @Override
         void print(JsonNode restore) {
             out().println("restored backup " + text(restore, "backup_id") + " into " + Terminal.printable(database));
+            long discarded = restore.path("discarded_messages").asLong();
+            if (discarded != 0) {
+                out().println("undelivered messages in the queue that it replaced: "
+                        + (discarded < 0 ? "unknown" : discarded));
+            }
         }
     }
 

@@ -22,6 +22,8 @@ import io.meridian.store.Replica;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -38,6 +40,8 @@ final class RestoreAttempt {
 
     /** See {@link RestoreRecord#getDiscardedMessages}. */
     private static final long UNKNOWN = -1;
+
+    private static final long WAKE_SECONDS = 10;
 
     /** A database that evicts exceeds its limit by up to 1/N. */
     private static final int SLACK_DIVISOR = 32;
@@ -178,6 +182,12 @@ final class RestoreAttempt {
         if (queueBytes[0] == 0) {
             return 0;
         }
+        CompletableFuture<Boolean> isAwake = new CompletableFuture<>();
+        main.sleepers().whenAwake(database, failure -> isAwake.complete(failure == null));
+        // A database that cannot wake is a reason to restore it.
+        if (!isAwake.completeOnTimeout(false, WAKE_SECONDS, TimeUnit.SECONDS).join()) {
+            return UNKNOWN;
+        }
         RestoreOperations.CountUnfinished count = new RestoreOperations.CountUnfinished();
         try {
             return QueueCommands.resultOf(
@@ -186,7 +196,6 @@ final class RestoreAttempt {
                             .read(layout.main(), database, QueueCommands.lineOf(count, QueueLimits.INITIAL))
                             .reply());
         } catch (CommandException | ControlException unreadable) {
-            // A database that cannot wake is a reason to restore it.
             LOG.debug("the queue of database #{} cannot be read", database, unreadable);
             return UNKNOWN;
         }
