@@ -116,7 +116,7 @@ public final class MemoryPerKey {
                 .getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    private static long usedBytes() {
+    static long usedBytes() {
         for (int i = 0; i < 3; i++) {
             System.gc();
         }

@@ -100,12 +100,21 @@ public final class MemoryShapes {
             long used = usedBytes() - before;
             System.out.println(shape.name + "\t" + state.memoryBytes() + "\t" + used);
         }
+        printMessages();
         printScripts("scripts", 20_000, i -> "return " + i);
         printScripts("long scripts", 1_000, i -> "return " + i + " --" + "x".repeat(5_000));
         printPrograms("compiled scripts that say much", i -> "a=a+a ".repeat(5_000) + "return " + i);
         String statement = "do local r = redis.call('GET', KEYS[1]) or ARGV[1] if r ~= 'x' then for i = 1, #r do"
                 + " r = r:sub(2) .. f(function(v) return v.a.b end) end end end ";
         printPrograms("compiled scripts", i -> statement.repeat(500) + "return " + i);
+    }
+
+    private static void printMessages() {
+        var _ = MemoryPerMessage.filled(100);
+        long before = usedBytes();
+        GroupState state = MemoryPerMessage.filled(30_000);
+        long used = usedBytes() - before;
+        System.out.println("delayed messages\t" + state.memoryBytes() + "\t" + used);
     }
 
     private static void printScripts(String name, int count, IntFunction<String> text) {

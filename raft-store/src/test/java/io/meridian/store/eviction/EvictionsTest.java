@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.queue.Publish;
+import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.family.queue.TestQueue;
+import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.testing.Batches;
 import io.meridian.store.StoreCluster;
 import io.meridian.store.TestClient;
 import io.meridian.store.common.ReplicaCounters;
@@ -91,6 +98,29 @@ final class EvictionsTest {
         room.rules(MemoryRules.of(100_000));
         evictions.shrink(batcher);
         assertThat(evictions.mustEvictBefore(large)).isFalse();
+    }
+
+    @Test
+    void noKeyIsEvictedForAWriteThatOnlyTheQueuesMemoryCouldHold() {
+        apply(1, new Section.Genesis(1, 1));
+        apply(2, new Section.FeatureLevel(FeatureLevels.LEVEL_3, "0.3.0"), "SET k v");
+        CommandBatch publish = new CommandBatch(99, 1);
+        Batches.write(
+                publish,
+                0,
+                0,
+                QueueCommands.lineOf(
+                        new Publish(List.of(Publication.of(TestQueue.spec("x".repeat(90_000))))), QueueLimits.INITIAL));
+        EntryWriter entry = new EntryWriter();
+        entry.begin(3, 3);
+        entry.add(publish);
+        state.apply(3, entry.finish(), List.of());
+        Proposal large = new Proposal(batcher, List.of());
+
+        assertThat(apply(4, build(large, "SET large " + "x".repeat(50_000)), large))
+                .isEqualTo(Errors.OUT_OF_MEMORY);
+
+        assertThat(has("k")).isTrue();
     }
 
     /** Builds an entry, which is in flight until it is applied. */

@@ -15,8 +15,17 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.queue.Publish;
+import io.meridian.engine.family.queue.QueueCommands;
+import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.SigningKeyOperations;
+import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.schedule.FireTicks;
 import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
@@ -31,8 +40,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +78,26 @@ final class LostFolderTest {
         assertThat(writes).hasSize(4);
         assertThat(writes.get(1).commands().getFirst().args().attached()).isEqualTo(RIGHTS);
         assertThat(writes.get(2).content().idempotencyKey()).isEqualTo(REQUEST);
+    }
+
+    @Test
+    void ofTheQueuesOperationsOnlyThoseThatBringWorkAreKept() throws IOException {
+        Publish publish = new Publish(List.of(Publication.of(TestQueue.spec("job"))));
+        write(Stream.<QueueOperation<?>>of(
+                        new SigningKeyOperations.RotateSigningKeys("secret"),
+                        publish,
+                        new Sync(1, 1, List.of(), Optional.empty(), 1, true),
+                        new FireTicks(List.of()))
+                .map(operation -> alone(QueueCommands.lineOf(operation, QueueLimits.INITIAL)))
+                .toArray(CommandBatch[]::new));
+
+        assertThat(read()).singleElement().satisfies(write -> {
+            assertThat(write.commands().getFirst().args().textAt(2)).isEqualTo("Publish");
+            assertThat(write.canBePiped(AllCommands.TABLE)).isFalse();
+        });
+        assertThat(folder.resolve("database-0.resp")).isEmptyFile();
+        assertThat(Bytes.of(Files.readAllBytes(folder.resolve("writes"))).toString())
+                .doesNotContain("secret");
     }
 
     /** The leader blanks the commands that it refuses for lack of memory, and their whole transaction is aborted. */

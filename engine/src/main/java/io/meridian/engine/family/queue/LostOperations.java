@@ -41,6 +41,6 @@ public final class LostOperations {
 
     /** Names such a command for an operator. */
     public static String nameOf(Args line) {
-        return "QUEUE|" + line.textAt(2);
+        return "QUEUE " + line.textAt(2);
     }
 }

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.ManagementClient;
+import io.meridian.server.testing.Operator;
+import io.meridian.store.Replica;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The queue of the default database through moves and failovers. */
+@Tag("long")
+final class QueueRelocationIT {
+    private static final String SETTINGS = """
+            raft: {election: 700ms}
+            queue: {destinations: {allow: "127.0.0.0/8, no-public"}}""";
+    private static final int BATCH = 50;
+
+    private final Receiver receiver = Receiver.start();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        receiver.close();
+    }
+
+    private static QueueClient queueAt(LocalCluster cluster, String node) {
+        return new QueueClient(cluster.restUrl(node), LocalCluster.token("ap"), "");
+    }
+
+    /** Publishes a message that is not due before the test ends, and retries while the group has no leader. */
+    private void publishForLater(QueueClient queue, String body) {
+        Await.until(
+                "the message is accepted",
+                () -> queue.post(
+                                        "/v2/publish/" + receiver.url("/hook"),
+                                        body,
+                                        "Upstash-Delay",
+                                        "1h",
+                                        "Upstash-Deduplication-Id",
+                                        body)
+                                .status()
+                        < 300);
+    }
+
+    private static List<String> pendingBodies(QueueClient queue) {
+        return queue.get("/v2/meridian/messages").ok().findValuesAsText("body");
+    }
+
+    private Set<String> received() {
+        return receiver.requests().stream().map(Receiver.Request::body).collect(Collectors.toSet());
+    }
+
+    @Test
+    void aBusyQueueMovesAwayAndBackAndLosesNothing() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap"), 1, 0, SETTINGS).withGroups(2);
+        Set<String> accepted = ConcurrentHashMap.newKeySet();
+        AtomicBoolean isDone = new AtomicBoolean();
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster);
+                ExecutorService threads = Executors.newSingleThreadExecutor()) {
+            QueueClient queue = queueAt(cluster, "ap-1");
+            publishForLater(queue, "waits");
+            Future<?> publisher = threads.submit(() -> {
+                for (int first = 0; !isDone.get(); first += BATCH) {
+                    publishBatch(queue, first, accepted);
+                }
+            });
+            try {
+                for (String group : List.of("ap/1", "ap/0")) {
+                    int before = receiver.requests().size();
+                    receiver.await(before + 500);
+                    operator.runUntilDone(
+                            "ap-1", "move-database?pause-ms=5000&name=default&to=" + group + "&run=" + before);
+                }
+            } finally {
+                isDone.set(true);
+            }
+            publisher.get();
+
+            Await.until("all accepted messages arrive", () -> received().containsAll(accepted));
+            Await.until(
+                    "only the delayed message is left",
+                    () -> pendingBodies(queue).equals(List.of("waits")));
+            assertThat(receiver.requests())
+                    .as("no message is sent twice")
+                    .hasSize(received().size());
+            Await.until(
+                    "the old copy is gone",
+                    () -> cluster.node("ap-1")
+                                    .store()
+                                    .replica("ap/1")
+                                    .orElseThrow()
+                                    .moveSource()
+                                    .memoryBytes(0)
+                            == 0);
+        }
+    }
+
+    private void publishBatch(QueueClient queue, int first, Set<String> accepted) {
+        List<String> bodies =
+                IntStream.range(first, first + BATCH).mapToObj(i -> "m" + i).toList();
+        String batch = bodies.stream()
+                .map(body -> "{\"destination\":\"" + receiver.url("/hook") + "\",\"body\":\"" + body + "\"}")
+                .collect(Collectors.joining(",", "[", "]"));
+        ManagementClient.Answer answer = queue.post("/v2/batch", batch);
+        assertThat(answer.status()).as(answer.body()).isLessThan(300);
+        accepted.addAll(bodies);
+        // Keeps the backlog short, so that the test's length does not depend on how fast publishing is.
+        receiver.await(accepted.size() - 20 * BATCH);
+    }
+
+    @Test
+    void publishesThatAFailoverHasLostAreReplayedOnce() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS), folder);
+                Operator operator = new Operator(cluster)) {
+            QueueClient old = queueAt(cluster, "ap-1");
+            publishForLater(old, "survives");
+            old.get("/v2/keys").ok();
+            try (Client client = cluster.client("ap-1")) {
+                assertThat(client.pipeline(List.of("SET last v", "WAITAOF 1 1 30000")))
+                        .endsWith("[1, 1]");
+                cluster.kill("eu-1");
+                publishForLater(old, "over-http");
+                assertThat(client.pipeline(List.of(
+                                        "MULTI",
+                                        "SET order 1",
+                                        "QUEUE.PUBLISH " + receiver.url("/hook") + " over-resp DELAY 1h",
+                                        "EXEC"))
+                                .getLast())
+                        .contains("msg_");
+            }
+            String lostKey = old.post("/v2/keys/rotate", "").ok().get("next").asText();
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            cluster.start("ap-1");
+            Await.until(
+                    "the old leader has saved its writes",
+                    () -> !lostFiles("ap-1", "writes").isEmpty());
+            cluster.awaitServing();
+            QueueClient queue = queueAt(cluster, "eu-1");
+            assertThat(pendingBodies(queue)).containsExactly("survives");
+
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&dry-run"))
+                    .contains("1 QUEUE Publish", "1 QUEUE.PUBLISH");
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 2 writes");
+            Path lost = lostFiles("ap-1", "writes").getFirst();
+            Files.delete(lost.resolveSibling("replayed"));
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=4")).contains("replayed 2 writes");
+
+            assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "over-http", "over-resp");
+            assertThat(Files.readString(lost, StandardCharsets.ISO_8859_1)).doesNotContain(lostKey);
+        }
+    }
+
+    /** Region us is down while the database moves from ap to eu, and then takes over its old group. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesAtASourceThatMissedTheSwitchAreKept(boolean isLogCompacted) throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS), folder);
+                Operator operator = new Operator(cluster)) {
+            operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+            cluster.stop("us-1");
+            operator.runUntilDone("ap-1", "move-database?pause-ms=20000&name=default&to=eu/0&run=1");
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+            QueueClient queue = queueAt(cluster, "us-1");
+            publishForLater(queue, "missed");
+            for (int i = 0; isLogCompacted && i < 2; i++) {
+                publishForLater(queue, "filler-" + i);
+                Await.until("a snapshot is saved", () -> snapshot(cluster.replica("us-1", "ap")));
+            }
+            cluster.start("eu-1");
+
+            if (isLogCompacted) {
+                Await.until(
+                        "the old keys are saved",
+                        () -> !lostFiles("us-1", "database-0-old-keys.rdb").isEmpty());
+                assertThat(Files.readAllLines(lostFiles("us-1", "database-0-old-messages.jsonl")
+                                .getFirst()))
+                        .hasSize(3)
+                        .anyMatch(line ->
+                                line.contains(receiver.url("/hook")) && line.contains("\"bodyBase64\":\"bWlzc2Vk\""));
+            } else {
+                Await.until(
+                        "the writes are saved",
+                        () -> !lostFiles("us-1", "writes").isEmpty());
+                assertThat(operator.runUntilDone("us-1", "replay-lost?run=3")).contains("replayed 1 writes");
+                assertThat(pendingBodies(queueAt(cluster, "eu-1"))).containsExactly("missed");
+            }
+        }
+    }
+
+    private static boolean snapshot(Replica replica) {
+        CompletableFuture<Boolean> saved = new CompletableFuture<>();
+        replica.snapshot(saved::complete);
+        return saved.join();
+    }
+
+    /** Empty also while the node is still moving files into the folder. */
+    private List<Path> lostFiles(String node, String name) {
+        try (Stream<Path> files =
+                Files.walk(LostFolder.parentIn(folder.resolve(node).resolve("store")))) {
+            return files.filter(file -> file.endsWith(name)).toList();
+        } catch (IOException | UncheckedIOException _) {
+            return List.of();
+        }
+    }
+}
