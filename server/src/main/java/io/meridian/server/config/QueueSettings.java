@@ -5,6 +5,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.common.QueuePolicy;
+import io.meridian.queue.destination.DestinationRules;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
@@ -208,8 +209,10 @@ public record QueueSettings(
                     "is more than the " + fitting + " bytes that fit into a command and its reply: lower it, or raise "
                             + "'limits.request-bytes' and 'limits.reply-bytes'");
         }
+        values.find(ALLOW).ifPresent(rules -> checkRules(ALLOW.name(), rules, report));
         Map<String, String> owners = new HashMap<>();
         for (String database : values.keysUnder("databases")) {
+            values.find(OWN_ALLOW, database).ifPresent(rules -> checkRules(OWN_ALLOW.at(database), rules, report));
             boolean hasCurrent = values.has(CURRENT_KEY, database);
             if (hasCurrent != values.has(NEXT_KEY, database)) {
                 report.accept((hasCurrent ? NEXT_KEY : CURRENT_KEY).at(database), "is missing: set both signing keys");
@@ -218,6 +221,15 @@ public record QueueSettings(
             if (other != null) {
                 report.accept(USER_ID.at(database), "is also the user id of database '" + other + "'");
             }
+        }
+    }
+
+    /** A setting's type cannot say which rule is invalid, and why. */
+    private static void checkRules(String path, List<String> rules, BiConsumer<String, String> report) {
+        try {
+            var _ = DestinationRules.parse(rules);
+        } catch (IllegalArgumentException invalid) {
+            report.accept(path, "is refused: " + invalid.getMessage());
         }
     }
 
