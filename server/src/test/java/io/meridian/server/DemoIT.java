@@ -4,6 +4,7 @@ package io.meridian.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.console.ConsoleSite;
+import io.meridian.queue.Receiver;
 import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.testing.Await;
@@ -156,6 +157,7 @@ final class DemoIT {
                     assertThat(paste(line)).as(line).containsPattern(wanted);
                 }
             }
+            publishAsPrinted(page);
             String create = "bin/meridian database create shop --url http://127.0.0.1:" + (resp + 2);
             assertThat(page).contains("with the account demo and the key demo-key", "\n  " + create + "\n");
             environment = paste(create.replace("bin/meridian", LAUNCHER) + " 2>/dev/null");
@@ -194,6 +196,27 @@ final class DemoIT {
 
             killAndStartTheFirstNode(demo, resp);
         }
+    }
+
+    /** Runs the printed line with the test's own receiver, and checks the printed variables. */
+    private static void publishAsPrinted(String page) {
+        String publish = page.lines()
+                .filter(line -> line.contains("/v1/publish/"))
+                .findFirst()
+                .orElseThrow();
+        try (Receiver receiver = Receiver.start()) {
+            assertThat(paste(publish.replace("http://127.0.0.1:3000", receiver.url(""))))
+                    .contains("\"messageId\":\"msg_");
+            assertThat(receiver.await(1).getFirst().body()).isEqualTo("Hello");
+        }
+        String exports = page.lines()
+                .filter(line -> line.startsWith("  export QSTASH_"))
+                .collect(Collectors.joining("\n", "", "\n"));
+        assertThat(paste(exports + "curl -s -H \"Authorization: Bearer $QSTASH_TOKEN\" $QSTASH_URL/v2/keys"))
+                .isEqualTo(
+                        paste(
+                                exports
+                                        + "printf '{\"current\":\"%s\",\"next\":\"%s\"}' $QSTASH_CURRENT_SIGNING_KEY $QSTASH_NEXT_SIGNING_KEY"));
     }
 
     private static void killAndStartTheFirstNode(ServerProcess demo, int resp) throws Exception {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.demo;
 
+import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.queue.destination.DestinationRules;
 import io.meridian.server.config.ConfigException;
 import io.meridian.server.config.ConfigLoader;
 import io.meridian.server.config.NodeConfig;
@@ -20,6 +22,14 @@ import java.util.Map;
 record DemoConfiguration(String node, String region, int portOffset) {
     /** The backup target that all nodes share, in the demo's folder. */
     private static final String BACKUPS = "backups";
+
+    /** The first signing keys of the default database's queue. They are fixed, so that examples can contain them. */
+    static final SigningKeys SIGNING_KEYS =
+            new SigningKeys("sig_demoCurrentSigningKey0000000", "sig_demoNextSigningKey0000000000");
+
+    /** Anyone on this machine can publish, and must not be able to make it call other hosts. */
+    private static final String QUEUE =
+            "queue:\n  destinations:\n    allow: '" + String.join(", ", DestinationRules.LOOPBACK_ONLY) + "'\n";
 
     /** So that statements have costs, and budgets an effect. */
     private static final String SAMPLE_PRICES = """
@@ -107,6 +117,7 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append(OPERATORS);
         yaml.append(DemoManagement.yaml(settings));
         yaml.append(SAMPLE_PRICES);
+        yaml.append(QUEUE);
         yaml.append("backup:\n  folder: ")
                 .append(quoted(folder.resolve(BACKUPS).toAbsolutePath()))
                 .append('\n');
@@ -140,7 +151,13 @@ record DemoConfiguration(String node, String region, int portOffset) {
         String home = settings.regions().get(region);
         String name = (region == 0 ? "default" : home) + (group == 0 ? "" : "-" + group);
         return "  " + name + ":\n    id: " + (region * settings.groups() + group) + "\n    home: " + home
-                + "\n    users:\n      default:\n        token: " + token(region, group) + "\n";
+                + "\n    users:\n      default:\n        token: " + token(region, group) + "\n"
+                + (region == 0 && group == 0 ? signingKeys() : "");
+    }
+
+    private static String signingKeys() {
+        return "    queue:\n      current-signing-key: " + SIGNING_KEYS.current() + "\n      next-signing-key: "
+                + SIGNING_KEYS.next() + "\n";
     }
 
     /** The token of the database in one group of a region. */

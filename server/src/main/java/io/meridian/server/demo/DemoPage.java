@@ -2,6 +2,7 @@
 package io.meridian.server.demo;
 
 import io.meridian.console.ConsoleSite;
+import io.meridian.queue.common.QueueToken;
 import io.meridian.server.cli.DemoAccount;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -144,6 +145,7 @@ public final class DemoPage {
                 DemoCluster.TOKEN, far.rest().getPort());
         out.printf("  curl http://%s/metrics%n", home.admin());
         out.println();
+        howToPublish("http://127.0.0.1:" + home.rest().getPort());
         howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
@@ -151,6 +153,19 @@ public final class DemoPage {
                 "To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n",
                 nodeToKill().name());
         out.println("Ctrl-C stops it.");
+    }
+
+    private void howToPublish(String url) {
+        out.println("The message queue delivers only to this machine. With a receiver on port 3000:");
+        out.printf(
+                "  curl -X POST %s/v1/publish/http://127.0.0.1:3000/webhook -H 'Authorization: Bearer %s' -d 'Hello'%n",
+                url, DemoCluster.TOKEN);
+        out.println("For @upstash/qstash and @upstash/workflow:");
+        out.println("  export QSTASH_URL=" + url);
+        out.println("  export QSTASH_TOKEN=" + new QueueToken("default", DemoCluster.TOKEN).text());
+        out.println("  export QSTASH_CURRENT_SIGNING_KEY=" + DemoConfiguration.SIGNING_KEYS.current());
+        out.println("  export QSTASH_NEXT_SIGNING_KEY=" + DemoConfiguration.SIGNING_KEYS.next());
+        out.println();
     }
 
     /** A leader, so that an election follows; but not the first node, which serves the console's link. */
