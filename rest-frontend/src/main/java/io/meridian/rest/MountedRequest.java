@@ -92,8 +92,8 @@ final class MountedRequest extends ChannelInboundHandlerAdapter {
                 head.protocolVersion(),
                 head.method(),
                 query.isEmpty() ? path : path + "?" + query,
-                // Without an origin, the response has no CORS headers.
-                head.headers().copy().remove(HttpHeaderNames.ORIGIN));
+                // Without an origin, the response has no CORS headers. A service must not pass the credential on.
+                head.headers().copy().remove(HttpHeaderNames.ORIGIN).remove(HttpHeaderNames.AUTHORIZATION));
         // The RestConnection ends with this request. The wire decides whether the socket stays open.
         HttpUtil.setKeepAlive(request, false);
         return request;

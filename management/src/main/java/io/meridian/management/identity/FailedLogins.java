@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.identity;
 
+import io.meridian.http.Peer;
 import io.meridian.router.budget.RateLimiter;
 import java.net.InetSocketAddress;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,6 @@ public final class FailedLogins {
     static final int CLIENTS_MAX = 16_384;
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
-    private static final int IPV6_NETWORK_BYTES = 8;
     private static final RateLimiter LIMITER = new RateLimiter((BURST - 1) * INTERVAL_NANOS, BURST * INTERVAL_NANOS);
 
     private final LongSupplier nanos;
@@ -31,18 +30,9 @@ public final class FailedLogins {
         this.nanos = nanos;
     }
 
-    /** Identifies a client for limits per address. */
-    public static String clientOf(InetSocketAddress address) {
-        if (address.isUnresolved()) {
-            return "";
-        }
-        byte[] bytes = address.getAddress().getAddress();
-        return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_NETWORK_BYTES));
-    }
-
     /** How long a client must wait before its next attempt; 0 if it need not. */
     public long waitNanos(InetSocketAddress address) {
-        return waitNanos(clientOf(address));
+        return waitNanos(Peer.clientOf(address));
     }
 
     /** The same for a client that is identified otherwise. */
@@ -52,7 +42,7 @@ public final class FailedLogins {
     }
 
     public void add(InetSocketAddress address) {
-        add(clientOf(address));
+        add(Peer.clientOf(address));
     }
 
     public synchronized void add(String client) {

@@ -17,8 +17,8 @@ import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
 import io.meridian.management.diagnostics.DiagnosticsEndpoints;
-import io.meridian.management.identity.FailedLogins;
 import io.meridian.management.redis.DataGrant;
+import io.meridian.management.redis.QueueEndpoints;
 import io.meridian.management.redis.RestEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
@@ -111,6 +111,7 @@ final class ConsoleListener implements AutoCloseable {
                 .all());
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
+        endpoints.addAll(new QueueEndpoints(api.dataAccess(), this::serveRest).all());
         this.diagnostics = new DiagnosticsEndpoints(
                 api.dataAccess(),
                 serving.router().diagnostics(),
@@ -159,7 +160,7 @@ final class ConsoleListener implements AutoCloseable {
         if (peer.isUnresolved() || config.access().console().trusted().contains(peer.getAddress())) {
             return;
         }
-        String client = FailedLogins.clientOf(peer);
+        String client = Peer.clientOf(peer);
         int connections = connectionsByClient.merge(client, 1, Integer::sum);
         var _ = channel.closeFuture()
                 .addListener(
