@@ -16,6 +16,11 @@ interface Exchange {
     /** Rejects the commands that have not started, so that the request finishes and releases its body budget. */
     default void abort() {}
 
+    /** See {@link io.meridian.router.common.Connection#hasRunningHandler}. */
+    default boolean hasRunningHandler() {
+        return false;
+    }
+
     /** Called when the client has disconnected. */
     default void onClosed() {}
 }

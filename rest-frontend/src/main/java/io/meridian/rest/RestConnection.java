@@ -232,7 +232,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         if (request.access().isEmpty()) {
             running = new RouteExchange(this, open, request);
         } else if (request.call() != null) {
-            running = new ServiceExchange(this, request, Objects.requireNonNull(session), open);
+            running = new ServiceExchange(this, request, Objects.requireNonNull(session), open.executor());
         } else {
             running = new CommandExchange(this, request, Objects.requireNonNull(session));
         }
@@ -498,7 +498,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
 
     @Override
     public boolean hasRunningHandler() {
-        return running instanceof ServiceExchange;
+        return running != null && running.hasRunningHandler();
     }
 
     /** Answers a blocked command, because the node is stopping. */

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *
  * @param paths whether a raw path belongs to the service, whatever the method
  * @param callers reads a request's head; throws CommandException if this node cannot decide yet
- * @param handler like a {@link Handler}, for a caller that has a session
+ * @param handler like a {@link Handler}, for a caller that has a session; its response must not be a stream
  * @param anonymous answers a {@link Caller.Anonymous}, of whose request as little is kept as for an anonymous route
  */
 public record RestService(

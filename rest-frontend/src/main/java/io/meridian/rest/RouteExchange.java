@@ -44,8 +44,7 @@ final class RouteExchange implements Exchange, StreamPump.Sink {
         }
     }
 
-    /** Writes a complete response, or starts a streamed one. */
-    void respond(Response response) {
+    private void respond(Response response) {
         BodyStream body = response.stream().orElse(null);
         if (body == null) {
             connection.respondWhenReady(() -> RestResponse.of(response), request);

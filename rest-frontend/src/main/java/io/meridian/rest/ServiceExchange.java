@@ -19,9 +19,9 @@ import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
-import io.netty.channel.ChannelHandlerContext;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ final class ServiceExchange implements Exchange {
     private final RestConnection connection;
     private final RestRequest request;
     private final RouterSession session;
-    private final ChannelHandlerContext context;
+    private final Executor loop;
     private final Call call;
     private final boolean isGuest;
     // The command that the session has not accepted yet.
@@ -44,13 +44,13 @@ final class ServiceExchange implements Exchange {
     private @Nullable ReplySink waiting;
     private @Nullable Access access;
     private boolean wrote;
+    private boolean isHandling;
 
-    ServiceExchange(
-            RestConnection connection, RestRequest request, RouterSession session, ChannelHandlerContext context) {
+    ServiceExchange(RestConnection connection, RestRequest request, RouterSession session, Executor loop) {
         this.connection = connection;
         this.request = request;
         this.session = session;
-        this.context = context;
+        this.loop = loop;
         this.call = Objects.requireNonNull(request.call());
         this.isGuest = call.head().principal(Caller.class).orElse(null) instanceof Caller.Guest;
     }
@@ -77,19 +77,19 @@ final class ServiceExchange implements Exchange {
         session.consistencyControl().level(Consistency.LINEARIZABLE);
         RequestSettings.applyTrace(request, session);
         session.client().select(0);
+        isHandling = true;
         Call lent = new Call(
                 call.route(),
                 call.handler(),
                 call.head().withPrincipal(Optional.of(new Loan(opened, connection.actor()))));
         var _ = lent.run(request.body().array(), ErrorFormat.JSON)
-                .thenAcceptAsync(response -> connection.orFail(() -> respond(response)), context.executor());
+                .thenAcceptAsync(response -> connection.orFail(() -> respond(response)), loop);
     }
 
     private void respond(Response response) {
+        isHandling = false;
         if (response.stream().isPresent()) {
-            // This stays the running exchange, so that the stream can run further commands.
-            new RouteExchange(connection, context, request).respond(response);
-            return;
+            throw new IllegalStateException("a service cannot stream its response");
         }
         if (isGuest && !connection.isClosed()) {
             // An idle guest is not one of the database's clients, and does not keep it active.
@@ -160,6 +160,12 @@ final class ServiceExchange implements Exchange {
         return deferred != null && session.isDelayed();
     }
 
+    /** A paused or throttled command has not been accepted, and must not delay a shutdown. */
+    @Override
+    public boolean hasRunningHandler() {
+        return isHandling && !hasDeferredCommands();
+    }
+
     @Override
     public void abort() {
         answer(RestErrors.BLOCKED_TOO_LONG);
@@ -198,7 +204,7 @@ final class ServiceExchange implements Exchange {
         @Override
         public void execute(Args line, ReplySink sink) {
             try {
-                context.executor().execute(() -> submit(line, sink));
+                loop.execute(() -> submit(line, sink));
             } catch (RejectedExecutionException _) {
                 sink.reply(NOT_RUN);
             }

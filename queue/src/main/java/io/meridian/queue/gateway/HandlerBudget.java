@@ -2,47 +2,47 @@
 package io.meridian.queue.gateway;
 
 import io.meridian.http.HttpException;
+import io.meridian.router.budget.SharedBudget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the running handlers of a node, and the large results that they hold. A database gets an eighth of each, and
- * has no state here while none of its handlers runs. Request bodies have their own budget. Thread-safe.
+ * Bounds the running handlers of a node and of each database, and the large results that they hold. Request bodies
+ * have their own budget. A database has no state here while none of its handlers runs. Thread-safe.
  */
 final class HandlerBudget {
-    static final int HANDLERS_MAX = 32_768;
-    static final int DATABASE_DIVISOR = 8;
+    static final int NODE_HANDLERS_MAX = 32_768;
+    static final int DATABASE_HANDLERS_MAX = 4_096;
 
     /** Smaller results are not counted. */
     static final int SMALL_BYTES_MAX = 16 * 1024;
 
-    private final long bytesMax;
+    private final SharedBudget results;
     // Guarded by the monitor.
-    private final Use total = new Use();
-    private final Map<Integer, Use> databases = new HashMap<>();
+    private final Map<Integer, Integer> handlersByDatabase = new HashMap<>();
+    private int handlers;
 
-    private static final class Use {
-        int handlers;
-        long bytes;
-    }
-
-    HandlerBudget(long bytesMax) {
-        this.bytesMax = bytesMax;
+    HandlerBudget(long resultBytesMax) {
+        this.results = new SharedBudget(resultBytesMax);
     }
 
     /** Admits a handler, or throws status 429. */
     synchronized Permit acquire(int database) {
-        if (total.handlers >= HANDLERS_MAX) {
+        if (handlers >= NODE_HANDLERS_MAX) {
             throw tooMany("this node");
         }
-        Use use = databases.computeIfAbsent(database, _ -> new Use());
-        if (use.handlers >= HANDLERS_MAX / DATABASE_DIVISOR) {
+        if (handlersByDatabase.getOrDefault(database, 0) >= DATABASE_HANDLERS_MAX) {
             throw tooMany("this database");
         }
-        use.handlers++;
-        total.handlers++;
-        return new Permit(database, use);
+        handlers++;
+        handlersByDatabase.merge(database, 1, Integer::sum);
+        return new Permit(database);
+    }
+
+    private synchronized void releaseHandler(int database) {
+        handlers--;
+        handlersByDatabase.computeIfPresent(database, (_, count) -> count == 1 ? null : count - 1);
     }
 
     private static HttpException tooMany(String whose) {
@@ -51,54 +51,38 @@ final class HandlerBudget {
                 whose + " has too many concurrent requests to the queue; nothing was applied");
     }
 
-    /** One handler's part of the budget. */
+    /** One handler's part of the budget. The handler and the event loop take turns in using it. */
     final class Permit {
         private final int database;
-        private final Use use;
         private long bytes;
-        private boolean isReleased;
 
-        private Permit(int database, Use use) {
+        private Permit(int database) {
             this.database = database;
-            this.use = use;
         }
 
-        /** Counts a result until {@link #release}. It is refused only if other handlers have used up the budget. */
-        boolean tryCharge(long resultBytes) {
-            if (resultBytes <= SMALL_BYTES_MAX) {
+        /** Counts the handler's largest result until it is released. Only its first large one can be refused. */
+        synchronized boolean tryCharge(long resultBytes) {
+            if (resultBytes <= Math.max(SMALL_BYTES_MAX, bytes)) {
                 return true;
             }
-            synchronized (HandlerBudget.this) {
-                if (use.bytes - bytes >= bytesMax / DATABASE_DIVISOR || total.bytes - bytes >= bytesMax) {
-                    return false;
-                }
-                // A streamed response reads its later pages after the handler has returned, one at a time.
-                add(isReleased ? 0 : resultBytes);
-                return true;
+            if (bytes == 0 && !results.hasRoom(database)) {
+                return false;
             }
+            var _ = results.acquire(database, resultBytes - bytes);
+            bytes = resultBytes;
+            return true;
         }
 
-        private void add(long delta) {
-            bytes += delta;
-            use.bytes += delta;
-            total.bytes += delta;
-        }
-
-        void releaseBytes() {
-            synchronized (HandlerBudget.this) {
-                add(-bytes);
+        synchronized void releaseBytes() {
+            if (bytes > 0) {
+                results.release(database, bytes);
+                bytes = 0;
             }
         }
 
         void release() {
-            synchronized (HandlerBudget.this) {
-                isReleased = true;
-                add(-bytes);
-                total.handlers--;
-                if (--use.handlers == 0) {
-                    databases.remove(database);
-                }
-            }
+            releaseBytes();
+            releaseHandler(database);
         }
     }
 }

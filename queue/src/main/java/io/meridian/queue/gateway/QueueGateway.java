@@ -128,11 +128,7 @@ public final class QueueGateway {
     public CompletionStage<Response> handle(Request received, RequestSession session) {
         Routes.Match match = routes.require(received.method(), received.rawPath());
         QueueEndpoint endpoint = endpointOf(match.route());
-        Request request = RequestToken.without(
-                received,
-                match.rawParameters(),
-                !session.isGuest(),
-                !session.actor().isEmpty());
+        Request request = RequestToken.without(received, match.rawParameters(), !session.isGuest());
         if (session.isGuest() != (endpoint.right() == Right.WEBHOOK)) {
             // The console port has no webhooks, and a guest has nothing else.
             throw Webhooks.notFound();

@@ -52,10 +52,8 @@ final class RequestToken {
      * The request as an endpoint may see it, which may store or forward any part of it.
      *
      * @param hasCredential false for a webhook, whose headers and query all belong to its sender
-     * @param isApiKey whether the console port has authenticated the request, which always reads the header
      */
-    static Request without(
-            Request request, Map<String, String> rawParameters, boolean hasCredential, boolean isApiKey) {
+    static Request without(Request request, Map<String, String> rawParameters, boolean hasCredential) {
         HttpHeaders headers = request.headers();
         String query = request.rawQuery();
         Optional<String> inQuery = hasCredential ? inQuery(query) : Optional.empty();
@@ -65,7 +63,7 @@ final class RequestToken {
                     .collect(Collectors.joining("&"));
         }
         String header = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        if (hasCredential && (isApiKey || inQuery.map(header::contains).orElse(true))) {
+        if (hasCredential && inQuery.map(header::contains).orElse(true)) {
             headers.remove(HttpHeaderNames.AUTHORIZATION);
         }
         return new Request(request.method(), request.rawPath(), query, headers, rawParameters, request.peer())

@@ -3,6 +3,7 @@ package io.meridian.queue.gateway;
 
 import io.meridian.engine.CommandException;
 import io.meridian.http.HttpException;
+import io.meridian.http.Peer;
 import io.meridian.http.Request;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.User;
@@ -13,6 +14,7 @@ import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -46,7 +48,7 @@ final class Webhooks {
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                     "the body of a webhook may have " + BODY_BYTES_MAX + " bytes");
         }
-        if (userId.length() > USER_ID_CHARS_MAX) {
+        if (userId.length() > USER_ID_CHARS_MAX || !isDecodable(head.rawPath())) {
             return new Caller.Anonymous();
         }
         // Before the rate, because the frontend repeats a head whose lookup is pending.
@@ -56,6 +58,16 @@ final class Webhooks {
         }
         return access.<Caller>map(opened -> new Caller.Guest(opened, BODY_BYTES_MAX))
                 .orElseGet(Caller.Anonymous::new);
+    }
+
+    /** Status 400 from the handler would show that the database exists. */
+    private static boolean isDecodable(String path) {
+        try {
+            var _ = QueryStringDecoder.decodeComponent(path);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 
     /** A session needs a user. Any will do, because no ACL rule applies to the handler's operations. */
@@ -75,6 +87,6 @@ final class Webhooks {
     }
 
     private static String clientOf(Request request) {
-        return request.peer().remote().getHostString();
+        return Peer.clientOf(request.peer().remote());
     }
 }
