@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
-import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.StoredMessage;
 import io.meridian.engine.queue.Timers;
-import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.WorkflowLink;
@@ -17,11 +15,8 @@ import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Failure;
 import io.meridian.engine.queue.workflow.model.History;
 import io.meridian.engine.queue.workflow.model.Run;
-import io.meridian.engine.queue.workflow.model.Step;
-import io.meridian.engine.queue.workflow.model.Task;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -144,7 +139,12 @@ final class Cleanup {
             tables.put(WorkflowTables.CLOSING, closing.key(), new Closing(run.number(), lastMessage));
             return;
         }
-        run.invoker().ifPresent(invoker -> tellInvoker(run, invoker));
+        run.invoker().ifPresent(invoker -> {
+            Ending ending = tables.get(WorkflowTables.ENDINGS, key);
+            new Invocations(queue).report(run, invoker, ending);
+            budget -= CHANGE_ROWS
+                    + (long) ending.result().length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
+        });
         tables.remove(WorkflowTables.CLOSING, closing.key());
         tables.remove(WorkflowTables.CLOSING_RUNS, key);
         retireIfUnused(run);
@@ -169,34 +169,6 @@ final class Cleanup {
             budget -= CHANGE_ROWS;
         }
         return last;
-    }
-
-    private void tellInvoker(Run child, Run.Invoker invoker) {
-        Entries entries = new Entries(queue);
-        Run parent = runs.findLiveOf(invoker.history()).orElse(null);
-        Optional<Task> task = parent == null
-                ? Optional.empty()
-                : entries.step(parent, invoker.step())
-                        .pendingTaskOf(parent)
-                        .filter(pending -> pending.child()
-                                .filter(its -> its.number() == child.number())
-                                .isPresent());
-        if (parent == null || task.isEmpty()) {
-            return;
-        }
-        Ending ending = tables.get(WorkflowTables.ENDINGS, Key.of(child.number()));
-        Bytes out = new JsonWriter()
-                .open('{')
-                .field("body", ending.result().toString())
-                .name("isFailed")
-                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.FAILED)))
-                .name("isCanceled")
-                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.CANCELED)))
-                .close('}')
-                .toBytes();
-        Step step = task.get().step();
-        var _ = entries.complete(parent, step, Entries.beginResult(step).field("out", out.toString()));
-        budget -= CHANGE_ROWS + (long) out.length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
     }
 
     /** Takes a run out of the dead-letter queue. It stays in the log. */

@@ -24,6 +24,7 @@ import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Follows the messages of one run: decides whether to send them and with what, and reacts to their results. */
 final class Deliveries {
@@ -89,59 +90,69 @@ final class Deliveries {
         return QueueExtension.Admission.SEND;
     }
 
-    /** About how long the list of entries in the message is; 0 if it has none, or the SDK fetches it. */
-    long listBytes() {
-        long bytes = link.role() == WorkflowLink.Role.ENTRY
-                ? runs.entry(run, link.entry()).position().listBytes()
-                : 0;
-        boolean isLazy =
-                bytes > WorkflowLimits.DELIVERED_BYTES_MAX && run.fetchesLazily() && EntryList.mayBeFetched(run);
-        return isLazy ? 0 : bytes;
+    /** About how long the body is that the message gets when it is sent; 0 for none. */
+    long addedBodyBytes() {
+        return switch (link.role()) {
+            case ENTRY -> isLazy() ? 0 : listBytes();
+            case FAILURE_CALLBACK -> new Failures(queue).reportBytesOf(run);
+            case CALL, CALL_RESULT -> 0;
+        };
+    }
+
+    private long listBytes() {
+        return runs.entry(run, link.entry()).position().listBytes();
+    }
+
+    /** Whether the SDK gets an empty body, and fetches the list. */
+    private boolean isLazy() {
+        return listBytes() > WorkflowLimits.DELIVERED_BYTES_MAX && run.fetchesLazily() && EntryList.mayBeFetched(run);
     }
 
     Delivery prepare(Delivery plain) {
-        List<Header> own = new ArrayList<>(plain.ownHeaders());
-        if (link.role() != WorkflowLink.Role.CALL) {
-            own.addAll(WorkflowHeaders.of(run.id(), run.createdMillis()));
-            if (!run.options().labels().isEmpty()) {
-                own.add(new Header(
-                        WorkflowHeaders.LABEL, String.join(",", run.options().labels())));
-            }
-        }
-        if (link.role() != WorkflowLink.Role.ENTRY) {
-            return new Delivery(
-                    plain.claim(),
-                    plain.message(),
-                    plain.retried(),
-                    plain.headers(),
-                    own,
-                    plain.bodyBytes(),
-                    plain.body(),
-                    true);
-        }
-        own.add(new Header(WorkflowHeaders.PROTOCOL, "1"));
-        if (run.isProvisional() && link.entry() == 0) {
-            own.add(new Header(WorkflowHeaders.UNKNOWN_SDK, "true"));
-        }
-        long listBytes = listBytes();
-        boolean isLazy = listBytes == 0;
-        // The SDK goes by the last entry, so a delivery has the list up to its own entry, even in a retry.
-        Key history = Key.of(run.history());
-        List<Entry> list = isLazy
-                ? List.of()
-                : queue.tables()
-                        .ascending(WorkflowTables.ENTRIES, history, history.then(link.entry() + 1L))
-                        .map(Tables.Row::value)
-                        .toList();
+        boolean isEntry = link.role() == WorkflowLink.Role.ENTRY;
+        Supplier<Bytes> body =
+                switch (link.role()) {
+                    case ENTRY -> isLazy() ? plain.body() : list();
+                    case FAILURE_CALLBACK -> new Failures(queue).reportOf(run);
+                    case CALL, CALL_RESULT -> plain.body();
+                };
         return new Delivery(
                 plain.claim(),
                 plain.message(),
                 plain.retried(),
-                WorkflowHeaders.merged(JSON, plain.headers()),
-                own,
-                listBytes,
-                () -> isLazy ? Bytes.EMPTY : EntryList.of(list),
-                true);
+                isEntry ? WorkflowHeaders.merged(JSON, plain.headers()) : plain.headers(),
+                WorkflowHeaders.merged(plain.ownHeaders(), ownHeaders()),
+                plain.bodyBytes() + addedBodyBytes(),
+                body,
+                link.role() != WorkflowLink.Role.FAILURE_CALLBACK);
+    }
+
+    /** The SDK goes by the last entry, so a delivery has the list up to its own entry, even in a retry. */
+    private Supplier<Bytes> list() {
+        Key history = Key.of(run.history());
+        List<Entry> list = queue.tables()
+                .ascending(WorkflowTables.ENTRIES, history, history.then(link.entry() + 1L))
+                .map(Tables.Row::value)
+                .toList();
+        return () -> EntryList.of(list);
+    }
+
+    private List<Header> ownHeaders() {
+        if (link.role() == WorkflowLink.Role.CALL) {
+            return List.of();
+        }
+        List<Header> own = new ArrayList<>(WorkflowHeaders.of(run.id(), run.createdMillis()));
+        if (!run.options().labels().isEmpty()) {
+            own.add(new Header(
+                    WorkflowHeaders.LABEL, String.join(",", run.options().labels())));
+        }
+        if (link.role() == WorkflowLink.Role.ENTRY) {
+            own.add(new Header(WorkflowHeaders.PROTOCOL, "1"));
+            if (run.isProvisional() && link.entry() == 0) {
+                own.add(new Header(WorkflowHeaders.UNKNOWN_SDK, "true"));
+            }
+        }
+        return own;
     }
 
     /** Success without a next step would leave the run hanging, so it counts as a failure. */

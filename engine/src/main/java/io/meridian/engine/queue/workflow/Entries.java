@@ -57,13 +57,18 @@ final class Entries {
     Optional<Entry> complete(Run run, Step step, JsonWriter json) {
         Bytes body = json.close('}').toBytes();
         if (runs.lastEntry(run).position().after(step, false, body).listBytes() > WorkflowLimits.LIST_BYTES_MAX) {
-            String error = "the result of step " + step.id() + " makes the run larger than "
-                    + WorkflowLimits.LIST_BYTES_MAX + " bytes";
-            recordError(run, step.id(), Answer.ofError(error));
-            new Failures(queue).fail(run, error);
+            overflow(run, step);
             return Optional.empty();
         }
         return Optional.of(append(run, step, false, body, queue.nowMillis()));
+    }
+
+    /** Fails a run that has no room for a step's result. */
+    void overflow(Run run, Step step) {
+        String error = "the result of step " + step.id() + " makes the run larger than " + WorkflowLimits.LIST_BYTES_MAX
+                + " bytes";
+        recordError(run, step.id(), Answer.ofError(error));
+        new Failures(queue).fail(run, error);
     }
 
     /** Writes a step as the SDK would, and leaves its object open for the result. */

@@ -23,6 +23,7 @@ import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Fails runs: puts them into the dead-letter queue, and tells their failure callbacks. */
 final class Failures {
@@ -69,7 +70,7 @@ final class Failures {
         sendNotice(run, failure);
     }
 
-    /** Publishes the report of a failure, if the run has a failure callback. */
+    /** Publishes a message to the run's failure callback, if it has one. Its body is {@link #reportOf}. */
     void sendNotice(Run run, Failure failure) {
         MessageSpec options = run.options();
         Callback given = options.failureCallback().orElse(null);
@@ -79,7 +80,7 @@ final class Failures {
         List<Header> headers = WorkflowHeaders.merged(
                 WorkflowHeaders.without(given.target().headers(), WorkflowHeaders.PROTOCOL), MARKS);
         MessageSpec spec = Reports.messageFor(
-                        new Callback(given.target().withHeaders(headers), 0), options, reportOf(run, failure))
+                        new Callback(given.target().withHeaders(headers), 0), options, Bytes.EMPTY)
                 .withFlowControl(options.flowControl())
                 .withLabels(options.labels())
                 .withWorkflow(new WorkflowLink(run.number(), WorkflowLink.Role.FAILURE_CALLBACK, 0));
@@ -90,7 +91,20 @@ final class Failures {
                 messageId, given.target().url(), Failure.State.INPROGRESS, Answer.NONE, List.of()))));
     }
 
-    private Bytes reportOf(Run run, Failure failure) {
+    /** About how long {@link #reportOf} is. */
+    long reportBytesOf(Run run) {
+        return runs.entry(run, 0).position().listBytes()
+                + 2L * tables.sizeOf(WorkflowTables.FAILURES, Key.of(run.number()));
+    }
+
+    /** The report of a run's failure. It has the payload, so it is built when it is sent rather than stored. */
+    Supplier<Bytes> reportOf(Run run) {
+        Failure failure = of(run);
+        Bytes payload = runs.entry(run, 0).body();
+        return () -> reportOf(run, failure, payload);
+    }
+
+    private static Bytes reportOf(Run run, Failure failure, Bytes payload) {
         Answer answer = failure.answer();
         if (!answer.error().isEmpty()) {
             // The SDK expects the form in which it reports its own errors.
@@ -103,10 +117,7 @@ final class Failures {
             answer = new Answer(answer.status(), answer.headers(), json, json.toString());
         }
         Progress progress = Progress.initial(0).withAttempts(0, failure.retried(), 0);
-        return Reports.begin(
-                        new StoredMessage(failure.source(), progress),
-                        answer,
-                        runs.entry(run, 0).body())
+        return Reports.begin(new StoredMessage(failure.source(), progress), answer, payload)
                 .field("dlqId", failure.deadLetterId())
                 .field("workflowRunId", run.id())
                 .field("workflowUrl", run.url())

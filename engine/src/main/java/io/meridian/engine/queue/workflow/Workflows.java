@@ -31,7 +31,9 @@ public final class Workflows implements QueueExtension {
 
     @Override
     public long addedBodyBytes(QueueState queue, StoredMessage stored) {
-        return deliveriesOf(queue, stored.spec()).map(Deliveries::listBytes).orElse(0L);
+        return deliveriesOf(queue, stored.spec())
+                .map(Deliveries::addedBodyBytes)
+                .orElse(0L);
     }
 
     @Override

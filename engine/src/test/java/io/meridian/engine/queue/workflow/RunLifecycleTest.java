@@ -6,6 +6,7 @@ import static io.meridian.engine.queue.workflow.TestRuns.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.Sync;
@@ -198,6 +199,32 @@ class RunLifecycleTest {
 
         assertThat(queue.state().totals().current().unfinished()).isBetween(500L, 999L);
         runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void fullDatabaseRefusesNewRunsAndAnOverdrawnOneStepsToo() {
+        var _ = runs.begin("a");
+
+        queue.redis.precedeWrites(new Section.Budget(0));
+        assertThatThrownBy(() -> runs.trigger("b", options(""))).hasMessageStartingWith("OOM");
+        assertThat(runs.result("a", 1, "one").isDuplicate()).isFalse();
+
+        queue.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
+        assertThatThrownBy(() -> runs.result("a", 2, "two")).hasMessageStartingWith("OOM");
+        assertThat(runs.cancel("a")).isEqualTo(1);
+    }
+
+    @Test
+    void fullDatabaseDropsItsFinishedRuns() {
+        Delivery first = runs.begin("a");
+        runs.finish("a", "");
+        runs.succeed(first);
+        assertThat(runs.drain()).isEmpty();
+
+        queue.redis.precedeWrites(new Section.Budget(0));
+        assertThat(runs.drain()).isEmpty();
+
+        assertThat(queue.run(new RunQueries.ReadRun("a"))).isEmpty();
     }
 
     @Test

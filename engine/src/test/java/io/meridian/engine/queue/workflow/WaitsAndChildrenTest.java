@@ -158,6 +158,16 @@ class WaitsAndChildrenTest {
     }
 
     @Test
+    void childsResultThatOverflowsItsParentFailsIt() {
+        var _ = beginInvoking("parent", "child");
+
+        runs.finish("child", "\1".repeat(5 << 20));
+
+        assertThat(runs.drain()).isEmpty();
+        assertThat(runs.view("parent").state()).isEqualTo("RUN_FAILED");
+    }
+
+    @Test
     void invocationsAreBoundedInDepthAndNeedAFreeId() {
         Delivery delivery = runs.begin("run0");
         assertThatThrownBy(() -> runs.invoke("run0", 1, "run0")).hasMessageStartingWith("PRECONDITION");

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.queue.workflow;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.JsonWriter;
+import io.meridian.engine.queue.workflow.model.Ending;
+import io.meridian.engine.queue.workflow.model.Run;
+import io.meridian.engine.queue.workflow.model.Step;
+
+/** Gives the outcome of an invoked run to the step that waits for it. */
+final class Invocations {
+    private final Runs runs;
+    private final Entries entries;
+
+    Invocations(QueueState queue) {
+        this.runs = new Runs(queue);
+        this.entries = new Entries(queue);
+    }
+
+    /** Does nothing if the parent has ended, or no longer waits for this child. */
+    void report(Run child, Run.Invoker invoker, Ending ending) {
+        runs.findLiveOf(invoker.history())
+                .ifPresent(parent -> entries.step(parent, invoker.step())
+                        .pendingTaskOf(parent)
+                        .filter(task -> task.child()
+                                .filter(its -> its.number() == child.number())
+                                .isPresent())
+                        .ifPresent(task -> complete(parent, task.step(), ending)));
+    }
+
+    private void complete(Run parent, Step step, Ending ending) {
+        if (escapedBytesOf(ending.result()) > WorkflowLimits.LIST_BYTES_MAX) {
+            entries.overflow(parent, step);
+            return;
+        }
+        Bytes out = new JsonWriter()
+                .open('{')
+                .field("body", ending.result().toString())
+                .name("isFailed")
+                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.FAILED)))
+                .name("isCanceled")
+                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.CANCELED)))
+                .close('}')
+                .toBytes();
+        var _ = entries.complete(parent, step, Entries.beginResult(step).field("out", out.toString()));
+    }
+
+    /** The result becomes a JSON string within a JSON string, which can be seven times as long. */
+    private static long escapedBytesOf(Bytes result) {
+        long bytes = 0;
+        for (int i = 0; i < result.length(); i++) {
+            byte each = result.at(i);
+            bytes += each == '"' || each == '\\' ? 4 : each >= 0 && each < ' ' ? 7 : 1;
+        }
+        return bytes;
+    }
+}
