@@ -13,6 +13,7 @@ import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.DeadLetterEndpoints;
 import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.MessageOptions;
@@ -25,6 +26,7 @@ final class DeadRunEndpoints {
     private static final String DLQ = "/v2/workflows/dlq";
 
     static final List<QueueEndpoint> ALL = List.of(
+            QueueEndpoint.get("/v2/dlq", DeadRunEndpoints::listBySource),
             QueueEndpoint.get(DLQ, DeadRunEndpoints::list),
             QueueEndpoint.get(DLQ + "/{id}", DeadRunEndpoints::read),
             QueueEndpoint.delete(DLQ, DeadRunEndpoints::delete),
@@ -40,6 +42,13 @@ final class DeadRunEndpoints {
     private static final int REVIVED_MAX = 50;
 
     private DeadRunEndpoints() {}
+
+    /** The SDK lists runs through the route of messages. */
+    private static Response listBySource(QueueCall call) {
+        boolean isOfRuns =
+                List.of("workflow").equals(call.request().queryParameters().get("source"));
+        return isOfRuns ? list(call) : DeadLetterEndpoints.list(call);
+    }
 
     private static Parameters parametersOf(QueueCall call, String more) {
         return RunSearch.parametersOf(call, "responseStatus", "failureFunctionState", "cursor", "order", more);
