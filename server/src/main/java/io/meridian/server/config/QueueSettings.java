@@ -9,6 +9,7 @@ import io.meridian.queue.destination.DestinationRules;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;
 import io.meridian.server.config.schema.Values;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +24,14 @@ import java.util.stream.Stream;
  * @param standard the policy of created databases
  * @param configured the policy of each configured database, by name
  * @param userIds the id of each configured database in tokens and webhook URLs, by name
+ * @param authorities the file with further CA certificates for destinations
  */
 public record QueueSettings(
-        boolean isEnabled, QueuePolicy standard, Map<String, QueuePolicy> configured, Map<String, String> userIds) {
+        boolean isEnabled,
+        QueuePolicy standard,
+        Map<String, QueuePolicy> configured,
+        Map<String, String> userIds,
+        Optional<Path> authorities) {
     private static final SettingType<List<String>> RULES = new SettingType<>(
             "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
             text -> Stream.of(text.split(","))
@@ -52,6 +58,11 @@ public record QueueSettings(
             "The destinations that are not public to which every database may send: addresses, CIDR blocks and host "
                     + "names, each with an optional port or range of ports. The rule `no-public` closes public "
                     + "addresses. If unset, only public addresses are allowed.");
+    static final Setting<Path> CA_FILE = Setting.optional(
+            "queue.destinations.ca-file",
+            SettingType.PATH,
+            "A PEM file with CA certificates that deliveries trust in addition to those of the JDK. It is read when "
+                    + "the node starts.");
     static final Setting<Boolean> STANDARD_WEBHOOKS = Setting.withDefault(
             "queue.standard-webhooks",
             SettingType.BOOLEAN,
@@ -133,6 +144,7 @@ public record QueueSettings(
     static final List<Setting<?>> ALL = List.of(
             ENABLED,
             ALLOW,
+            CA_FILE,
             STANDARD_WEBHOOKS,
             MESSAGE_BYTES,
             DELAY,
@@ -178,7 +190,7 @@ public record QueueSettings(
                             values.find(OWN_STANDARD_WEBHOOKS, database).orElse(standard.signsStandardWebhooks())));
             userIds.put(database, values.find(USER_ID, database).orElse(database));
         }
-        return new QueueSettings(values.get(ENABLED), standard, configured, userIds);
+        return new QueueSettings(values.get(ENABLED), standard, configured, userIds, values.find(CA_FILE));
     }
 
     private static QueueLimits limitsOf(Values values) {

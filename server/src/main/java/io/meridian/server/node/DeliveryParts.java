@@ -9,8 +9,11 @@ import io.meridian.queue.send.Sender;
 import io.meridian.queue.send.SenderSettings;
 import io.meridian.router.Router;
 import io.meridian.server.config.NodeConfig;
+import io.meridian.server.tls.Certificates;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -44,15 +47,27 @@ public final class DeliveryParts implements AutoCloseable {
     private final Dispatcher dispatcher;
 
     DeliveryParts(
-            NodeConfig config, long heapBytes, Store store, Router router, QueuePolicies policies, ClusterPorts ports) {
+            NodeConfig config, long heapBytes, Store store, Router router, QueuePolicies policies, ClusterPorts ports)
+            throws IOException {
         this.config = config;
         this.store = store;
         this.sender = new Sender(
                 ports,
                 () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()),
-                SenderSettings.of(List.of(), heapBytes / RESPONSES_HEAP_DIVISOR));
+                senderSettings(config, heapBytes));
         this.dispatcher = new Dispatcher(
                 router, sender, policies::of, new Dispatcher.Limits(REQUESTS_MAX, heapBytes / BODIES_HEAP_DIVISOR));
+    }
+
+    private static SenderSettings senderSettings(NodeConfig config, long heapBytes) throws IOException {
+        Optional<Path> file = config.queue().authorities();
+        try {
+            return SenderSettings.of(
+                    file.isPresent() ? Certificates.authoritiesIn(file.get()) : List.of(),
+                    heapBytes / RESPONSES_HEAP_DIVISOR);
+        } catch (IOException unusable) {
+            throw new IOException(unusable.getMessage() + " (queue.destinations.ca-file)", unusable);
+        }
     }
 
     public DispatchStats stats() {

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ public final class Certificates {
     /** Loads the files; the exception says in one line what is wrong with them. */
     public static Certificates open(TlsSettings settings) throws IOException {
         return new Certificates(settings, contextsOf(read(settings)));
+    }
+
+    /** Reads a PEM file of CA certificates; the exception says in one line what is wrong with it. */
+    public static List<X509Certificate> authoritiesIn(Path file) throws IOException {
+        return PemFiles.certificatesIn(file);
     }
 
     private static PemFiles read(TlsSettings settings) throws IOException {

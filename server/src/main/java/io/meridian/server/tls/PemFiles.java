@@ -61,6 +61,10 @@ final class PemFiles {
         return read;
     }
 
+    static List<X509Certificate> certificatesIn(Path file) throws IOException {
+        return certificatesIn(file, bytesOf(file));
+    }
+
     private static byte[] bytesOf(Path file) throws IOException {
         try {
             if (Files.size(file) > FILE_BYTES_MAX) {
