@@ -67,7 +67,9 @@ final class Requests {
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
         var _ = sending.attempt().thenAcceptAsync(attempt -> ended(request, attempt), loop);
-        var _ = sending.bodyDropped().thenRunAsync(() -> bodyDropped(request), loop);
+        if (request.chargedBytes > 0) {
+            var _ = sending.bodyDropped().thenRunAsync(() -> bodyDropped(request), loop);
+        }
     }
 
     private void bodyDropped(Running request) {
