@@ -4,11 +4,22 @@ import assert from "node:assert/strict";
 import { Client as QStash } from "@upstash/qstash";
 import { Client, serve, WorkflowNonRetryableError, WorkflowRetryAfterError } from "@upstash/workflow";
 import { api, check, run, setting, until } from "./qstash-support.mjs";
-import { client, ended, host, logOf, receiver, resultOf, start, stepsOf, waiterOf } from "./qstash-workflow-support.mjs";
+import {
+  client,
+  ended,
+  host,
+  logOf,
+  receiver,
+  resultOf,
+  start,
+  stepsOf,
+  waiterOf,
+} from "./qstash-workflow-support.mjs";
 
 const echo = () => host((context) => context.run("echo", () => context.requestPayload ?? null));
 const sleeper = () => host((context) => context.sleep("long", "1d"));
-const runsAt = async (workflowUrl, filter) => (await client.logs({ count: 100, filter: { workflowUrl, ...filter } })).runs;
+const runsAt = async (workflowUrl, filter) =>
+  (await client.logs({ count: 100, filter: { workflowUrl, ...filter } })).runs;
 const lettersOf = async (filter) => (await client.dlq.list({ filter })).messages;
 const asleep = (id) => until("the sleep", async () => stepsOf(await logOf(id)).find((step) => step.sleepFor));
 
@@ -40,7 +51,11 @@ check("runs are triggered without an SDK", async () => {
   const log = await ended(one.json.workflowRunId);
   assert.deepEqual([resultOf(log), log.workflowRunCreatedAt], [{ a: 1 }, one.json.workflowCreatedAt]);
 
-  const item = { destination: url, body: "7", headers: { "Upstash-Workflow-RunId": "rest", "Upstash-Workflow-Unknown-Sdk": "true" } };
+  const item = {
+    destination: url,
+    body: "7",
+    headers: { "Upstash-Workflow-RunId": "rest", "Upstash-Workflow-Unknown-Sdk": "true" },
+  };
   const batch = await api("POST", "/v2/batch/trigger", { body: [item, item] });
   assert.deepEqual([batch.status, ...batch.json.map((each) => each.deduplicated)], [201, undefined, true]);
   assert.equal(resultOf(await ended("rest")), 7);
@@ -55,7 +70,9 @@ check("runs are canceled by id, by filter and all at once", async () => {
   assert.deepEqual(await client.cancel([ids[0], "wfr_unknown"]), { cancelled: 1 });
   assert.equal(stepsOf(await logOf(ids[0]))[1].state, "STEP_CANCELED");
   assert.equal((await api("DELETE", "/v2/workflows/runs?workflowURL=typo")).status, 400);
-  assert.deepEqual((await api("DELETE", "/v2/workflows/runs", { body: { workflowRunIds: [] } })).json, { cancelled: 0 });
+  assert.deepEqual((await api("DELETE", "/v2/workflows/runs", { body: { workflowRunIds: [] } })).json, {
+    cancelled: 0,
+  });
   assert.deepEqual(await client.cancel({ filter: { label: "x" } }), { cancelled: 1 });
   assert.deepEqual(await client.cancel({ filter: { workflowUrl: first.slice(0, -1) } }), { cancelled: 0 });
   assert.deepEqual(await client.cancel({ urlStartingWith: first }), { cancelled: 1 });
@@ -85,7 +102,10 @@ check("the log has filters and cursors", async () => {
   }
   const first = await client.logs({ count: 2, filter: { workflowUrl: url } });
   const second = await client.logs({ count: 2, cursor: first.cursor, filter: { workflowUrl: url } });
-  assert.deepEqual([...first.runs, ...second.runs].map((each) => each.workflowRunId), ids.toReversed());
+  assert.deepEqual(
+    [...first.runs, ...second.runs].map((each) => each.workflowRunId),
+    ids.toReversed(),
+  );
 
   const { host: authority, pathname } = new URL(url);
   assert.equal((await runsAt(url, { label: "odd", state: "RUN_SUCCESS", host: authority, path: pathname })).length, 2);
@@ -108,7 +128,10 @@ check("dead runs are listed, restarted, resumed and deleted", async () => {
   }
   const page = await client.dlq.list({ count: 4, filter: { workflowUrl: url, responseStatus: 500 } });
   const rest = await client.dlq.list({ cursor: page.cursor, filter: { workflowUrl: url } });
-  assert.deepEqual([...page.messages, ...rest.messages].map((letter) => letter.label), ["c", "c", "b", "a", "a"]);
+  assert.deepEqual(
+    [...page.messages, ...rest.messages].map((letter) => letter.label),
+    ["c", "c", "b", "a", "a"],
+  );
   isBroken = false;
 
   await assert.rejects(client.dlq.resume([page.messages[2].dlqId, "1-1"]), { status: 404 });
@@ -126,7 +149,9 @@ check("dead runs are listed, restarted, resumed and deleted", async () => {
 
 check("a failure function that has failed is retried on request", async () => {
   let calls = 0;
-  const url = host((context) => context.run("break", () => assert.fail()), { failureFunction: () => assert.ok(++calls > 1) });
+  const url = host((context) => context.run("break", () => assert.fail()), {
+    failureFunction: () => assert.ok(++calls > 1),
+  });
   const workflowRunId = await start(url);
   const inState = (failureFunctionState) =>
     until(failureFunctionState, async () => (await lettersOf({ workflowRunId, failureFunctionState }))[0]);
@@ -157,14 +182,22 @@ check("a step can end its retries, or name their delay", async () => {
     }),
   );
   const log = await ended(await start(url, { retries: 5 }));
-  assert.deepEqual(stepsOf(log).at(-1).errors.map((error) => error.status), [429, 489]);
+  assert.deepEqual(
+    stepsOf(log)
+      .at(-1)
+      .errors.map((error) => error.status),
+    [429, 489],
+  );
 });
 
 check("a step that the server cannot accept fails its run with the reason", async () => {
   const url = host((context) =>
     context.requestPayload === "sleep" ? context.sleep("s", "400d") : context.call("c", { url: "no url" }),
   );
-  for (const [body, reason] of [["sleep", /maxDelay/], ["call", /invalid call url/]]) {
+  for (const [body, reason] of [
+    ["sleep", /maxDelay/],
+    ["call", /invalid call url/],
+  ]) {
     const log = await ended(await start(url, { body, retries: 5 }));
     assert.match(stepsOf(log).at(-1).errors[0].body, reason);
   }
@@ -185,20 +218,33 @@ check("redacted fields are delivered, but never shown", async () => {
   const url = host(
     async (context) => {
       const secret = await context.run("copy", () => context.requestPayload + context.headers.get("x-key"));
-      await context.call("call", { url: receiver.url("/secret"), method: "POST", body: secret, headers: { "x-key": "hush" } });
+      await context.call("call", {
+        url: receiver.url("/secret"),
+        method: "POST",
+        body: secret,
+        headers: { "x-key": "hush" },
+      });
       await context.waitForEvent("wait", "redacted");
       await context.run("break", () => assert.fail("broken"));
     },
     { failureFunction: () => "seen" },
   );
-  const id = await start(url, { body: "hush", headers: { "x-key": "hush" }, redact: { body: true, header: ["x-key"] } });
+  const id = await start(url, {
+    body: "hush",
+    headers: { "x-key": "hush" },
+    redact: { body: true, header: ["x-key"] },
+  });
   await waiterOf("redacted");
   assert.equal((await api("GET", `/v2/workflows/runs/${id}`)).status, 403);
   await client.notify({ eventId: "redacted", eventData: "hush" });
   await until("the failure function", async () => (await logOf(id)).failureFunction?.state === "CALLBACK_SUCCESS");
 
   assert.equal(receiver.received("/secret")[0].body, "hushhush");
-  for (const path of [`/v2/workflows/logs?workflowRunId=${id}`, `/v2/workflows/dlq?workflowRunId=${id}`, "/v2/events?count=60"]) {
+  for (const path of [
+    `/v2/workflows/logs?workflowRunId=${id}`,
+    `/v2/workflows/dlq?workflowRunId=${id}`,
+    "/v2/events?count=60",
+  ]) {
     const { text } = await api("GET", path);
     assert.match(text, /REDACTED:/);
     assert.doesNotMatch(text, /hush|aHVz|h1c2|odXNo/, path);
@@ -224,7 +270,10 @@ check("calls to providers and to other workflows are plain requests", async () =
   const baseURL = receiver.url("/llm");
   receiver.on("/llm/v1/chat/completions", ({ headers }) => ({ body: headers.authorization }));
   const other = { workflowId: "other" };
-  const otherUrl = receiver.serve("/calls/other", serve((context) => context.run("echo", () => context.requestPayload)).handler);
+  const otherUrl = receiver.serve(
+    "/calls/other",
+    serve((context) => context.run("echo", () => context.requestPayload)).handler,
+  );
   const { handler } = serve(async (context) => {
     const settings = { baseURL, token: "key", operation: "chat.completions.create", body: {} };
     const { body } = await context.api.openai.call("ask", settings);
@@ -246,15 +295,29 @@ check("the steps of the Python SDK and of older SDKs bring their own options", a
     if (nth > 1) {
       return 500;
     }
-    const step = { stepId: 1, stepName: "s", stepType: "Run", out: `"${"x".repeat(3e6)}"`, concurrent: 1, targetStep: null };
-    const headers = { ...headersOf("false"), "Upstash-Retries": "0", "Upstash-Failure-Callback": receiver.url("/older-failed") };
+    const step = {
+      stepId: 1,
+      stepName: "s",
+      stepType: "Run",
+      out: `"${"x".repeat(3e6)}"`,
+      concurrent: 1,
+      targetStep: null,
+    };
+    const headers = {
+      ...headersOf("false"),
+      "Upstash-Retries": "0",
+      "Upstash-Failure-Callback": receiver.url("/older-failed"),
+    };
     await api("POST", "/v2/batch", { body: [{ destination: url, headers, body: JSON.stringify(step), queue: null }] });
     return 200;
   });
   await api("POST", `/v2/publish/${url}`, { headers: headersOf("True"), body: "null" });
 
   await receiver.waitFor("/older-failed");
-  assert.deepEqual(receiver.received("/older").map((delivery) => JSON.parse(delivery.body).length), [1, 2]);
+  assert.deepEqual(
+    receiver.received("/older").map((delivery) => JSON.parse(delivery.body).length),
+    [1, 2],
+  );
 });
 
 check("bad input and a read-only token change nothing", async () => {
@@ -262,12 +325,20 @@ check("bad input and a read-only token change nothing", async () => {
   await assert.rejects(start(url, { workflowRunId: "a/b" }), { status: 400 });
   await assert.rejects(start(url, { retries: 1_000 }), { status: 412 });
   await assert.rejects(client.trigger([{ url }, { url, retryDelay: "1 +" }]), { status: 400 });
-  const late = { destination: url, headers: { "Upstash-Workflow-RunId": "wfr_none" }, body: '{"stepId":1,"stepName":"s","stepType":"Run"}' };
+  const late = {
+    destination: url,
+    headers: { "Upstash-Workflow-RunId": "wfr_none" },
+    body: '{"stepId":1,"stepName":"s","stepType":"Run"}',
+  };
   assert.equal((await api("POST", "/v2/batch", { body: [{ destination: receiver.url("/never") }, late] })).status, 400);
   await assert.rejects(client.notify({ eventId: "e", workflowRunId: "wfr_none" }), { status: 404 });
 
   const reader = new Client({ token: setting("QSTASH_READ_ONLY_TOKEN") });
-  for (const change of [() => reader.trigger({ url }), () => reader.cancel({ all: true }), () => reader.dlq.delete({ all: true })]) {
+  for (const change of [
+    () => reader.trigger({ url }),
+    () => reader.cancel({ all: true }),
+    () => reader.dlq.delete({ all: true }),
+  ]) {
     await assert.rejects(change, { status: 403 });
   }
   assert.deepEqual((await reader.logs({ filter: { workflowUrl: url } })).runs, []);

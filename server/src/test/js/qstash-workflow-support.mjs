@@ -42,4 +42,5 @@ export function resultOf(log) {
 
 export const stepsOf = (log) => log.steps.flatMap((group) => group.steps);
 
-export const waiterOf = (eventId) => until(`a waiter for ${eventId}`, async () => (await client.getWaiters({ eventId }))[0]);
+export const waiterOf = (eventId) =>
+  until(`a waiter for ${eventId}`, async () => (await client.getWaiters({ eventId }))[0]);

@@ -4,18 +4,40 @@ import assert from "node:assert/strict";
 import { Client as QStash } from "@upstash/qstash";
 import { createWorkflow, serveMany } from "@upstash/workflow/nextjs";
 import { api, check, run, until } from "./qstash-support.mjs";
-import { client, ended, host, logOf, receiver, resultOf, start, stepsOf, waiterOf } from "./qstash-workflow-support.mjs";
+import {
+  client,
+  ended,
+  host,
+  logOf,
+  receiver,
+  resultOf,
+  start,
+  stepsOf,
+  waiterOf,
+} from "./qstash-workflow-support.mjs";
 
 check("steps run once each, with the trigger's headers and labels", async () => {
   const executed = [];
   const url = host(async (context) => {
     const first = await context.run("first", () => executed.push("first") && context.requestPayload.n + 1);
     const second = await context.run("zweiter Schritt ✓", () => executed.push("second") && "grüße ✓");
-    return { first, second, user: context.headers.get("x-user"), labels: context.labels, at: context.workflowRunCreatedAt };
+    return {
+      first,
+      second,
+      user: context.headers.get("x-user"),
+      labels: context.labels,
+      at: context.workflowRunCreatedAt,
+    };
   });
   const log = await ended(await start(url, { body: { n: 1 }, headers: { "x-user": "ada" }, label: ["a", "b"] }));
 
-  assert.deepEqual(resultOf(log), { first: 2, second: "grüße ✓", user: "ada", labels: ["a", "b"], at: log.workflowRunCreatedAt });
+  assert.deepEqual(resultOf(log), {
+    first: 2,
+    second: "grüße ✓",
+    user: "ada",
+    labels: ["a", "b"],
+    at: log.workflowRunCreatedAt,
+  });
   assert.deepEqual(executed, ["first", "second"]);
   assert.deepEqual(
     stepsOf(log).map(({ stepName, stepType, out, state }) => [stepName, stepType, out, state]),
@@ -57,9 +79,15 @@ check("parallel steps, sleeps and calls", async () => {
     failed: [503, "down"],
   });
   assert.deepEqual([receiver.received("/foreign").length, receiver.received("/broken").length], [1, 2]);
-  assert.deepEqual(log.steps[1].steps.map((step) => step.stepName), ["a", "nap", "b", "café"]);
+  assert.deepEqual(
+    log.steps[1].steps.map((step) => step.stepName),
+    ["a", "nap", "b", "café"],
+  );
   const call = log.steps[1].steps[3];
-  assert.deepEqual([log.steps[1].type, call.callUrl, call.callMethod, call.callResponseStatus], ["parallel", foreign, "PUT", 200]);
+  assert.deepEqual(
+    [log.steps[1].type, call.callUrl, call.callMethod, call.callResponseStatus],
+    ["parallel", foreign, "PUT", 200],
+  );
   assert.equal(JSON.parse(call.callResponseBody).body, "grüße");
   assert.equal(stepsOf(log).at(-1).errors.length, 2);
 });
@@ -80,7 +108,10 @@ check("events wake waiting runs, are kept for a named run, and time out", async 
 
   const { notifyResponse } = resultOf(await ended(await start(notifier)));
 
-  assert.deepEqual(notifyResponse.map((each) => [each.workflowRunId, each.waiter.url]), [[id, url]]);
+  assert.deepEqual(
+    notifyResponse.map((each) => [each.workflowRunId, each.waiter.url]),
+    [[id, url]],
+  );
   assert.deepEqual(resultOf(await ended(id)), {
     broadcast: { eventData: { sum: 5 }, timeout: false },
     kept: { eventData: "✓", timeout: false },
@@ -121,7 +152,13 @@ check("invoked runs report their results, failures and cancellations", async () 
   const parent = createWorkflow((context) =>
     Promise.all(
       ["ok", "silent", "fail", "cancel"].map((mode) =>
-        context.invoke(mode, { workflow: child, body: { mode }, retries: 0, headers: { "x-user": "ada" }, label: "child" }),
+        context.invoke(mode, {
+          workflow: child,
+          body: { mode },
+          retries: 0,
+          headers: { "x-user": "ada" },
+          label: "child",
+        }),
       ),
     ),
   );
@@ -148,7 +185,10 @@ check("a failed run calls its failure function, and resumes from the dead-letter
       await context.run("second", () => assert.ok(!isBroken, "it broke"));
       return context.requestPayload;
     },
-    { failureFunction: ({ context, failResponse }) => `${context.requestPayload} ${context.headers.get("x-user")} ${failResponse}` },
+    {
+      failureFunction: ({ context, failResponse }) =>
+        `${context.requestPayload} ${context.headers.get("x-user")} ${failResponse}`,
+    },
   );
   const id = await start(url, { body: "order", headers: { "x-user": "ada" }, retries: 1, retryDelay: "0" });
   const letter = await until("the failure function", async () =>

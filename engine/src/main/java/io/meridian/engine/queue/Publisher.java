@@ -123,7 +123,8 @@ public final class Publisher {
         }
     }
 
-    private void checkQuotas(Target target, long delayMillis) {
+    /** Throws if a request has too many retries, or too long a delay. */
+    public void checkQuotas(Target target, long delayMillis) {
         QueueLimits limits = queue.limits();
         requireAtMost("maxRetries", target.retries(), limits.retries());
         requireAtMost("maxDelay", Math.ceilDiv(delayMillis, 1_000), Math.ceilDiv(limits.delayMillis(), 1_000));

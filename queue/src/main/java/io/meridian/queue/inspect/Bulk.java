@@ -58,7 +58,7 @@ public final class Bulk {
     }
 
     /** Runs an operation for each part of a list of ids. */
-    void inSteps(List<String> ids, int idsMax, Function<List<String>, QueueOperation<Integer>> operation) {
+    public <T> void inSteps(List<T> ids, int idsMax, Function<List<T>, QueueOperation<Integer>> operation) {
         for (int from = 0; from < ids.size(); from += idsMax) {
             count(run(operation.apply(ids.subList(from, Math.min(ids.size(), from + idsMax)))));
         }

@@ -8,11 +8,13 @@ import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.DeadRunOperations;
 import io.meridian.engine.queue.workflow.RunQueries;
+import io.meridian.engine.queue.workflow.WorkflowLimits;
 import io.meridian.engine.queue.workflow.model.OptionChanges;
 import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Bulk;
 import io.meridian.queue.inspect.DeadLetterEndpoints;
 import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
@@ -94,6 +96,7 @@ final class DeadRunEndpoints {
         List<String> ids = new ArrayList<>();
         Optional<RunQueries.Cursor> next = search(call, parameters, count, view -> {
             ids.add(view.failure().orElseThrow().deadLetterId());
+            call.releaseResults();
             return 0;
         });
         return new Selection(ids, false, next);
@@ -102,9 +105,9 @@ final class DeadRunEndpoints {
     private static Response delete(QueueCall call) {
         Parameters parameters = parametersOf(call, "dlqIds");
         Selection selection = select(call, parameters, parameters.count(Parameters.COUNT_MAX));
-        Changes deleted = new Changes(call, "dead letters were deleted");
-        deleted.inParts(selection.ids, DeadRunOperations.DeleteDeadRuns::new);
-        return Json.ok(RunSearch.withCursor(Json.object().put("deleted", deleted.count()), selection.next));
+        Bulk deleted = new Bulk(call, "dead letters were deleted");
+        deleted.inSteps(selection.ids, WorkflowLimits.CHANGES_MAX, DeadRunOperations.DeleteDeadRuns::new);
+        return Json.ok(RunSearch.withCursor(Json.object().put("deleted", deleted.done()), selection.next));
     }
 
     private static Response deleteOne(QueueCall call) {
@@ -135,12 +138,12 @@ final class DeadRunEndpoints {
         OptionChanges changes = WorkflowActions.changesOf(call, options);
         long nowMillis = call.nowMillis();
         long delayMillis = options.applyTo(call, WorkflowActions.blank()).dueMillis(nowMillis) - nowMillis;
-        Changes started = new Changes(call, "runs were started");
+        Bulk started = new Bulk(call, "runs were started");
         ArrayNode runs = Json.array();
         for (List<String> rest = selection.ids; !rest.isEmpty(); ) {
             DeadRunOperations.Revived revived = started.run(
                     new DeadRunOperations.ReviveRuns(rest, keepsResults, selection.isNamed, changes, delayMillis));
-            started.add(revived.runs().size());
+            started.count(revived.runs().size());
             revived.runs().forEach(run -> runs.add(RunJson.of(run)));
             rest = rest.subList(revived.handled(), rest.size());
         }

@@ -16,6 +16,7 @@ import io.meridian.http.Request;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Bulk;
 import io.meridian.queue.json.Json;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -51,12 +52,12 @@ final class EventEndpoints {
     private static Response notifyWaiters(QueueCall call) {
         String event = eventOf(call);
         Bytes data = Bytes.of(call.request().body());
-        Changes woken = new Changes(call, "waiters were notified");
+        Bulk woken = new Bulk(call, "waiters were notified");
         ArrayNode results = Json.array();
         long until = 0;
         do {
             EventOperations.Notified slice = woken.run(new EventOperations.NotifyWaiters(event, data, until));
-            woken.add(slice.recipients().size());
+            woken.count(slice.recipients().size());
             slice.recipients().stream().limit(LISTED_MAX - results.size()).forEach(each -> results.add(resultOf(each)));
             until = slice.untilNumber();
         } while (until != 0);

@@ -18,6 +18,7 @@ import io.meridian.http.HttpException;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.inspect.Bulk;
 import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.PublishRequest;
@@ -110,25 +111,27 @@ final class RunEndpoints {
                 new RunSearch(call, RunQueries.Scope.LIVE, parameters, !parameters.flag("workflowUrlExactMatch"));
         long limit = parameters.has("count") ? parameters.count(0) : Long.MAX_VALUE;
         Optional<List<String>> ids = parameters.ids("workflowRunIds");
-        Changes canceled = new Changes(call, "runs were canceled");
+        Bulk canceled = new Bulk(call, "runs were canceled");
         if (ids.isPresent()) {
-            canceled.inParts(ids.get(), part -> new RunOperations.CancelRuns(part, List.of()));
+            canceled.inSteps(
+                    ids.get(), WorkflowLimits.CHANGES_MAX, part -> new RunOperations.CancelRuns(part, List.of()));
         } else {
             // Newest first, so that runs which start meanwhile cannot keep the request going.
             Optional<RunQueries.Cursor> next = Optional.empty();
             do {
-                Optional<RunQueries.Cursor> after = next;
-                int count = (int) Math.min(limit - canceled.count(), WorkflowLimits.CHANGES_MAX);
-                RunQueries.Slice slice = canceled.attempt(() -> search.slice(after, count));
-                canceled.inParts(
+                int count = (int) Math.min(limit - canceled.done(), WorkflowLimits.CHANGES_MAX);
+                RunQueries.Slice slice = canceled.run(search.sliceAfter(next, count));
+                canceled.inSteps(
                         slice.matches().stream()
                                 .map(match -> match.view().run().number())
                                 .toList(),
+                        WorkflowLimits.CHANGES_MAX,
                         part -> new RunOperations.CancelRuns(List.of(), part));
                 next = slice.next();
-            } while (next.isPresent() && canceled.count() < limit);
+                call.releaseResults();
+            } while (next.isPresent() && canceled.done() < limit);
         }
-        return Json.ok(Json.object().put("cancelled", canceled.count()));
+        return Json.ok(Json.object().put("cancelled", canceled.done()));
     }
 
     /** With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap. */

@@ -116,8 +116,8 @@ final class RunSearch {
         return given;
     }
 
-    RunQueries.Slice slice(Optional<RunQueries.Cursor> after, int count) {
-        return call.run(new RunQueries.SearchRuns(scope, filter, isEarliestFirst, after, count));
+    RunQueries.SearchRuns sliceAfter(Optional<RunQueries.Cursor> after, int count) {
+        return new RunQueries.SearchRuns(scope, filter, isEarliestFirst, after, count);
     }
 
     /** Visits the runs of one page, and returns the cursor of the next one. */
@@ -126,7 +126,7 @@ final class RunSearch {
         int left = count;
         long bytes = 0;
         for (int slices = 0; slices < SLICES_MAX && left > 0 && (slices == 0 || next.isPresent()); slices++) {
-            RunQueries.Slice slice = slice(next, left);
+            RunQueries.Slice slice = call.run(sliceAfter(next, left));
             for (RunQueries.Match match : slice.matches()) {
                 if (bytes >= PAGE_BYTES_MAX) {
                     return next;

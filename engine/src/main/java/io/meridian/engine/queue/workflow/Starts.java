@@ -114,7 +114,7 @@ final class Starts {
             return receipt;
         }
         given.failureCallback()
-                .ifPresent(callback -> WorkflowLimits.requireQuotas(queue, callback.target(), callback.delayMillis()));
+                .ifPresent(callback -> queue.publisher().checkQuotas(callback.target(), callback.delayMillis()));
         tables.put(WorkflowTables.UNSENT, Key.of(number), predecessorOf(start.runId()));
         Run run = new Run(
                 number,

@@ -87,17 +87,18 @@ final class Submissions {
         }
     }
 
+    /** The daily quota does not apply, since it would stop runs that have begun. */
     private void requireQuotas(Submission submission) {
         WorkflowLimits.requireMemoryToContinue(queue);
         QueueLimits limits = queue.limits();
         MessageSpec spec = submission.publication().spec();
         Publisher.requireAtMost("maxWorkflowSteps", submission.step().id(), WorkflowLimits.STEPS_MAX);
         Publisher.requireAtMost("maxMessageSize", spec.body().length(), limits.messageBytes());
-        WorkflowLimits.requireQuotas(queue, spec.target(), dueMillisOf(submission) - queue.nowMillis());
+        queue.publisher().checkQuotas(spec.target(), dueMillisOf(submission) - queue.nowMillis());
         submission
                 .changes()
                 .failureCallback()
-                .ifPresent(callback -> WorkflowLimits.requireQuotas(queue, callback.target(), callback.delayMillis()));
+                .ifPresent(callback -> queue.publisher().checkQuotas(callback.target(), callback.delayMillis()));
     }
 
     private long dueMillisOf(Submission submission) {

@@ -3,10 +3,7 @@ package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.model.QueueLimits;
-import io.meridian.engine.queue.model.Target;
 
 /** The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level. */
 public final class WorkflowLimits {
@@ -33,14 +30,6 @@ public final class WorkflowLimits {
     static final int SLICE_BYTES = 1 << 20;
 
     private WorkflowLimits() {}
-
-    /** The quotas of a request. The daily one does not apply, since it would stop runs that have begun. */
-    static void requireQuotas(QueueState queue, Target target, long delayMillis) {
-        QueueLimits limits = queue.limits();
-        Publisher.requireAtMost("maxRetries", target.retries(), limits.retries());
-        Publisher.requireAtMost(
-                "maxDelay", Math.ceilDiv(delayMillis, 1_000), Math.ceilDiv(limits.delayMillis(), 1_000));
-    }
 
     /** A full database refuses only new runs. Those that have begun go on until it is far over its limit. */
     static void requireMemoryToContinue(QueueState queue) {

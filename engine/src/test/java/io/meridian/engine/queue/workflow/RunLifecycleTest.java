@@ -23,6 +23,7 @@ import io.meridian.engine.queue.model.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RunLifecycleTest {
@@ -174,6 +175,7 @@ class RunLifecycleTest {
     }
 
     @Test
+    @Tag("long")
     void runIsBoundedInStepsAndBytes() {
         var _ = runs.begin("steps");
         runs.plan("steps", 1, WorkflowLimits.STEPS_MAX);
@@ -189,6 +191,7 @@ class RunLifecycleTest {
     }
 
     @Test
+    @Tag("long")
     void largeRunIsClosedInSeveralOperationsAndSendsNothingMeanwhile() {
         Delivery first = runs.begin("a");
         runs.plan("a", 1, WorkflowLimits.STEPS_MAX);

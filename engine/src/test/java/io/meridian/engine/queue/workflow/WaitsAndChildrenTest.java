@@ -12,6 +12,7 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.workflow.model.Submission;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WaitsAndChildrenTest {
@@ -116,6 +117,7 @@ class WaitsAndChildrenTest {
     }
 
     @Test
+    @Tag("long")
     void eventThatOverflowsItsRunFailsIt() {
         Bytes large = Bytes.of(new byte[10 << 20]);
         var _ = runs.begin("a");
@@ -158,6 +160,7 @@ class WaitsAndChildrenTest {
     }
 
     @Test
+    @Tag("long")
     void childsResultThatOverflowsItsParentFailsIt() {
         var _ = beginInvoking("parent", "child");
 

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs workflows through lost leases, repeated deliveries, failures, cancellations and resumes, in random order. */
+@Tag("long")
 class WorkflowSimulationTest {
     private static final int ROUNDS = 600;
 
