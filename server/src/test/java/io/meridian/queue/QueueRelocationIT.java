@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The queue of the default database through moves and failovers. */
+/** The queue of the default database through moves, snapshot installs and failovers. */
 @Tag("long")
 final class QueueRelocationIT {
     private static final String SETTINGS = """
@@ -179,6 +180,33 @@ final class QueueRelocationIT {
 
             assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "over-http", "over-resp");
             assertThat(Files.readString(lost, StandardCharsets.ISO_8859_1)).doesNotContain(lostKey);
+        }
+    }
+
+    @Test
+    void aReplicaThatGotTheQueueInASnapshotAgreesAndDeliversIt() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS), folder);
+                Operator operator = new Operator(cluster)) {
+            cluster.stop("eu-1");
+            QueueClient queue = queueAt(cluster, "ap-1");
+            Replica leader = cluster.replica("ap-1", "ap");
+            Set<String> bodies = new HashSet<>();
+            assertThat(queue.post("/v2/meridian/pause", "").status()).isLessThan(300);
+            long missedIndex = leader.appliedIndex();
+            for (int first = 0; first < 6 * BATCH; first += BATCH) {
+                publishBatch(queue, first, bodies);
+                Await.until("a snapshot is saved", () -> snapshot(leader));
+            }
+            assertThat(leader.source().entry(missedIndex)).isEmpty();
+
+            cluster.start("eu-1");
+            cluster.awaitServing();
+            operator.runUntilDone("ap-1", "switch-over?group=ap/0&to=eu&run=1");
+            assertThat(queueAt(cluster, "eu-1").post("/v2/meridian/resume", "").status())
+                    .isLessThan(300);
+
+            Await.until("all messages arrive", () -> received().equals(bodies));
+            assertThat(operator.runUntilDone("eu-1", "verify?group=ap/0&run=2")).contains("ap-1", "eu-1");
         }
     }
 

@@ -275,7 +275,13 @@ class CatalogCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET k v", "SCRIPT LOAD 'return 1'", "ACL SETUSER bob on"})
+    @ValueSource(
+            strings = {
+                "SET k v",
+                "SCRIPT LOAD 'return 1'",
+                "ACL SETUSER bob on",
+                "QUEUE.PUBLISH https://example.com/ job"
+            })
     void aConditionalDropKeepsADatabaseThatHasEverStoredAnything(String write) throws IOException {
         us.open(SHOP, copy(2, 1));
         us.run(SHOP, write);
