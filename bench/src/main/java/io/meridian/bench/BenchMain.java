@@ -5,6 +5,7 @@ import io.meridian.bench.compare.CompareCommand;
 import io.meridian.bench.geo.GeoCommand;
 import io.meridian.bench.groups.GroupsCommand;
 import io.meridian.bench.jmh.JmhCommand;
+import io.meridian.bench.queue.QueueCommand;
 import io.meridian.bench.scale.HugeCommand;
 import io.meridian.bench.scale.RestartCommand;
 import io.meridian.bench.scale.ScaleCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
             RestartCommand.class,
             WaitingCommand.class,
             TenantsCommand.class,
+            QueueCommand.class,
             JmhCommand.class
         })
 public final class BenchMain implements Runnable {
@@ -59,6 +61,6 @@ public final class BenchMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants or jmh");
+                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue or jmh");
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes measured results into the documentation pages.
+ * Summarizes measured results, and writes them into the documentation pages.
  *
  * <p>Start reading at {@link io.meridian.bench.docs.MarkedSection}.
  */

@@ -43,6 +43,8 @@ public final class MeridianRegion implements AutoCloseable {
     private final int groups;
     // The "management" setting; empty if the nodes serve no management API.
     private final String management;
+    // Further lines for every configuration file.
+    private final String settings;
 
     /** The network between regions. */
     @FunctionalInterface
@@ -101,7 +103,7 @@ public final class MeridianRegion implements AutoCloseable {
     }
 
     private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network) {
-        this(launcher, folder, javaOpts, nodes, network, 1, "");
+        this(launcher, folder, javaOpts, nodes, network, 1, "", "");
     }
 
     private MeridianRegion(
@@ -111,7 +113,9 @@ public final class MeridianRegion implements AutoCloseable {
             List<Node> nodes,
             Network network,
             int groups,
-            String management) {
+            String management,
+            String settings) {
+        this.settings = settings;
         this.management = management;
         this.groups = groups;
         this.launcher = launcher;
@@ -183,6 +187,7 @@ public final class MeridianRegion implements AutoCloseable {
                         newNodes(HOME, nodes),
                         (_, _, port) -> port,
                         groups,
+                        "",
                         ""),
                 false);
     }
@@ -203,7 +208,29 @@ public final class MeridianRegion implements AutoCloseable {
                         newNodes(HOME, voters),
                         (_, _, port) -> port,
                         1,
-                        management),
+                        management,
+                        ""),
+                false);
+    }
+
+    /**
+     * Starts only the home region, with settings besides the defaults.
+     *
+     * @param settings whole lines of YAML
+     */
+    public static MeridianRegion startWithSettings(
+            int voters, String settings, Path launcher, Path folder, String javaOpts)
+            throws IOException, InterruptedException {
+        return start(
+                new MeridianRegion(
+                        launcher,
+                        folder.toAbsolutePath(),
+                        javaOpts,
+                        newNodes(HOME, voters),
+                        (_, _, port) -> port,
+                        1,
+                        "",
+                        settings),
                 false);
     }
 
@@ -227,6 +254,7 @@ public final class MeridianRegion implements AutoCloseable {
                         region.configuration(node),
                         region.yaml(node)
                                 + region.extraDatabases()
+                                + region.settings
                                 + (region.management.isEmpty() ? "" : "management: " + region.management + "\n")
                                 + (region.voters().size() == 1 ? LONG_REQUEST_TIMEOUT : ""));
             }
@@ -400,6 +428,11 @@ public final class MeridianRegion implements AutoCloseable {
             node.process.requireAlive();
             return groupLine(node, group).contains("role=leader");
         });
+    }
+
+    /** The commit index of the home region's first group, at its leader. */
+    public long commitIndex() throws IOException, InterruptedException {
+        return Long.parseLong(groupLine(leader(), 0).replaceFirst(".*,commit=(\\d+).*", "$1"));
     }
 
     private static String groupLine(Node node, int group) throws IOException {

@@ -56,7 +56,8 @@ public final class RedisServer implements AutoCloseable {
                 "--save",
                 ""));
         command.addAll(options);
-        ServerProcess process = ServerProcess.start(program, Cores.inUse().asOnlyServer(command), Map.of(), folder);
+        ServerProcess process = ServerProcess.start(
+                Path.of(program).getFileName().toString(), Cores.inUse().asOnlyServer(command), Map.of(), folder);
         RedisServer server = new RedisServer(process, port);
         try {
             Await.until(program, START_TIMEOUT, () -> {
@@ -89,13 +90,20 @@ public final class RedisServer implements AutoCloseable {
 
     /** The {@code used_memory} that the server reports, in bytes. */
     public long usedMemory() throws IOException {
-        return call("INFO", "memory")
+        return Long.parseLong(info("memory", "used_memory"));
+    }
+
+    public String version() throws IOException {
+        return info("server", "redis_version");
+    }
+
+    private String info(String section, String field) throws IOException {
+        return call("INFO", section)
                 .lines()
-                .filter(line -> line.startsWith("used_memory:"))
-                .mapToLong(line ->
-                        Long.parseLong(line.substring("used_memory:".length()).strip()))
+                .filter(line -> line.startsWith(field + ":"))
+                .map(line -> line.substring(field.length() + 1).strip())
                 .findFirst()
-                .orElseThrow(() -> new IOException("INFO has no used_memory"));
+                .orElseThrow(() -> new IOException("INFO has no " + field));
     }
 
     private String call(String... args) throws IOException {

@@ -2,6 +2,8 @@
 package io.meridian.bench.tenants;
 
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.docs.Relation;
+import io.meridian.bench.docs.Samples;
 import io.meridian.bench.system.Await;
 import io.meridian.bench.system.MeridianRegion.Node;
 import java.io.IOException;
@@ -44,12 +46,11 @@ final class CreateTrial {
 
     List<Row> rows(int databases, CreateTrial baseline) {
         return List.of(
-                row("create, p50", databases, created, baseline.created, 50)
-                        .expect(Row.Relation.BELOW, CREATE_MILLIS_MAX),
+                row("create, p50", databases, created, baseline.created, 50).expect(Relation.BELOW, CREATE_MILLIS_MAX),
                 row("create, p99", databases, created, baseline.created, 99),
                 row("create until another node accepts a write, p50", databases, usable, baseline.usable, 50),
                 row("create until another node accepts a write, p99", databases, usable, baseline.usable, 99)
-                        .expect(Row.Relation.BELOW, USABLE_MILLIS_MAX));
+                        .expect(Relation.BELOW, USABLE_MILLIS_MAX));
     }
 
     private static Row row(String title, int databases, Samples own, Samples baseline, int percent) {

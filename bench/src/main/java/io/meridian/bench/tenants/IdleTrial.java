@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
+import io.meridian.bench.docs.Relation;
+import io.meridian.bench.docs.Samples;
 import io.meridian.bench.machine.ThreadTimes;
 import io.meridian.bench.system.HeapProbe;
 import java.io.IOException;
@@ -51,7 +53,7 @@ final class IdleTrial {
         // Together, so that they have the same age when their CPU time is compared.
         Workers.run(clusters.size(), clusters.size(), i -> clusters.get(i).launch());
         return rows("start", millis.stream().map(Samples::median).toList(), "ms")
-                .map(row -> row.expectRatio(Row.Relation.AT_MOST, START_RATIO_MAX))
+                .map(row -> row.expectRatio(Relation.AT_MOST, START_RATIO_MAX))
                 .toList();
     }
 
@@ -67,7 +69,7 @@ final class IdleTrial {
                 * before.get(clusters.indexOf(cluster))
                         .coresUntil(ThreadTimes.read(cluster.node().pid())));
         return rows("idle CPU", millisPerSecond, "ms/s")
-                .map(row -> row.expectRatio(Row.Relation.AT_MOST, CPU_RATIO_MAX))
+                .map(row -> row.expectRatio(Relation.AT_MOST, CPU_RATIO_MAX))
                 .toList();
     }
 
@@ -82,7 +84,7 @@ final class IdleTrial {
             return samples.median();
         });
         return rows("`/metrics`", millis, "ms")
-                .map(row -> row.expect(Row.Relation.BELOW, METRICS_MILLIS_MAX))
+                .map(row -> row.expect(Relation.BELOW, METRICS_MILLIS_MAX))
                 .toList();
     }
 
@@ -113,7 +115,7 @@ final class IdleTrial {
                         databases,
                         (bytes - baselineBytes) / 1024 / (databases - Setup.BASELINE),
                         "KiB")
-                .expect(Row.Relation.BELOW, HEAP_KIB_MAX);
+                .expect(Relation.BELOW, HEAP_KIB_MAX);
     }
 
     private List<Double> each(Probe probe) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@
 package io.meridian.bench.tenants;
 
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.docs.Relation;
 import io.meridian.bench.load.Payloads;
 import io.meridian.bench.load.Result;
 import io.meridian.bench.load.SequentialWriter;
@@ -80,10 +81,10 @@ final class NeighbourTrial {
         beside.forEach((noise, figures) -> {
             rows.add(Row.of("writes beside " + noise.title, databases, figures.writesPerSecond, "/s")
                     .beside("alone", (before.writesPerSecond + after.writesPerSecond) / 2)
-                    .expectRatio(Row.Relation.AT_LEAST, WRITE_SHARE_MIN));
+                    .expectRatio(Relation.AT_LEAST, WRITE_SHARE_MIN));
             rows.add(Row.of("read p99 beside " + noise.title, databases, figures.readMillis, "ms")
                     .beside("alone", (before.readMillis + after.readMillis) / 2)
-                    .expect(Row.Relation.BELOW, READ_MILLIS_MAX));
+                    .expect(Relation.BELOW, READ_MILLIS_MAX));
         });
         return rows;
     }

@@ -2,6 +2,8 @@
 package io.meridian.bench.tenants;
 
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.docs.Relation;
+import io.meridian.bench.docs.Samples;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +50,7 @@ final class OvercommitTrial {
         return List.of(
                 Row.of("overcommit: data verified", databases, heaps * heapBytes / Setup.MIB, "MiB")
                         .beside("heap", heapBytes / (double) Setup.MIB)
-                        .expectRatio(Row.Relation.AT_LEAST, HEAPS_MIN),
+                        .expectRatio(Relation.AT_LEAST, HEAPS_MIN),
                 Row.of("overcommit: write all", databases, written, "MiB/s"),
                 Row.of("overcommit: read all", databases, read, "MiB/s").beside("resident", resident),
                 Row.of("overcommit: start after `kill -9`", databases, restartMillis, "ms"),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
+import io.meridian.bench.docs.Samples;
 import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.QuietRule;
 import io.meridian.bench.machine.Reading;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
+import io.meridian.bench.docs.Numbers;
+import io.meridian.bench.docs.Relation;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -12,27 +14,6 @@ import java.util.Optional;
 record Row(String title, int databases, double value, String unit, Optional<Baseline> baseline, Optional<Goal> goal) {
     /** A figure in the same unit from the same run. */
     record Baseline(String name, double value) {}
-
-    /** How a figure must relate to its limit. */
-    enum Relation {
-        BELOW("<"),
-        AT_MOST("≤"),
-        AT_LEAST("≥");
-
-        private final String sign;
-
-        Relation(String sign) {
-            this.sign = sign;
-        }
-
-        boolean holds(double value, double limit) {
-            return switch (this) {
-                case BELOW -> value < limit;
-                case AT_MOST -> value <= limit;
-                case AT_LEAST -> value >= limit;
-            };
-        }
-    }
 
     /** @param isRatio whether the limit is a multiple of the baseline */
     record Goal(Relation relation, double limit, boolean isRatio) {}
@@ -70,21 +51,15 @@ record Row(String title, int databases, double value, String unit, Optional<Base
                         " | ",
                         title,
                         String.format(Locale.ROOT, "%,d", databases),
-                        number(value) + " " + unit,
-                        baseline.map(other -> number(other.value) + " " + unit + " (" + other.name + ")")
+                        Numbers.format(value) + " " + unit,
+                        baseline.map(other -> Numbers.format(other.value) + " " + unit + " (" + other.name + ")")
                                 .orElse(""),
                         baseline.map(_ -> String.format(Locale.ROOT, "%.2f ×", ratio()))
                                 .orElse(""),
-                        goal.map(set -> set.relation.sign + " " + number(set.limit) + " " + (set.isRatio ? "×" : unit))
+                        goal.map(set -> set.relation.sign() + " " + Numbers.format(set.limit) + " "
+                                        + (set.isRatio ? "×" : unit))
                                 .orElse(""),
                         (goal.map(_ -> isMissed() ? "**missed** " : "met ").orElse("") + remark).strip())
                 + " |";
-    }
-
-    /** A whole number as it is, and any other with about three digits. */
-    static String number(double value) {
-        double size = Math.abs(value);
-        String text = String.format(Locale.ROOT, size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f", value);
-        return text.contains(".") ? text.replaceFirst("\\.?0+$", "") : text;
     }
 }

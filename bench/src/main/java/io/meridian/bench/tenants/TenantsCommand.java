@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.tenants;
 
+import io.meridian.bench.docs.Heading;
 import io.meridian.bench.docs.MarkedSection;
-import io.meridian.bench.machine.Machine;
 import io.meridian.bench.machine.MeasuringOptions;
 import io.meridian.bench.machine.NoisyMachineException;
 import io.meridian.bench.machine.QuietRule;
@@ -10,14 +10,11 @@ import io.meridian.bench.system.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -133,7 +130,7 @@ public final class TenantsCommand implements Callable<Integer> {
         Folders.delete(folder);
         Report report = new Report(quiet, this::progress);
         measure(report);
-        String table = report.table(heading());
+        String table = report.table(Heading.of(spec, launcher));
         spec.commandLine().getOut().println(table);
         spec.commandLine().getOut().flush();
         boolean isRejected = report.isDisturbed() && !quiet.isForced();
@@ -187,20 +184,6 @@ public final class TenantsCommand implements Callable<Integer> {
             }
         }
         report.announce("done");
-    }
-
-    private String heading() {
-        String options = spec.commandLine().getParseResult().matchedOptionsSet().stream()
-                .filter(option -> !Set.of("--markdown", "--force").contains(option.longestName()))
-                .map(option -> " " + option.longestName() + " " + String.join(",", option.originalStringValues()))
-                .collect(Collectors.joining());
-        boolean hasCache = launcher.resolveSibling("../meridian.aot").toFile().length() > 0;
-        return "Measured on %s with `bin/meridian bench tenants%s` on %s, servers and load generator on the same cores, nodes %s."
-                .formatted(
-                        LocalDate.now(ZoneOffset.UTC),
-                        options,
-                        Machine.description(),
-                        hasCache ? "with the AOT cache" : "without an AOT cache");
     }
 
     private void progress(String line) {

@@ -2,6 +2,8 @@
 package io.meridian.bench.tenants;
 
 import io.meridian.bench.client.RespClient;
+import io.meridian.bench.docs.Relation;
+import io.meridian.bench.docs.Samples;
 import io.meridian.bench.system.RedisServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -134,6 +136,6 @@ final class WakeTrial {
                 "ms");
         Double redis = redisMillis.get(data);
         row = redis == null ? row : row.beside("Redis", redis);
-        return data.hasTarget() ? row.expect(Row.Relation.BELOW, WAKE_MILLIS_MAX) : row;
+        return data.hasTarget() ? row.expect(Relation.BELOW, WAKE_MILLIS_MAX) : row;
     }
 }

@@ -4,6 +4,9 @@ package io.meridian.bench.tenants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.bench.docs.Numbers;
+import io.meridian.bench.docs.Relation;
+import io.meridian.bench.docs.Samples;
 import io.meridian.bench.machine.QuietRule;
 import java.io.IOException;
 import java.util.List;
@@ -29,9 +32,9 @@ class ArithmeticTest {
         Row row = Row.of("start", 10_000, 1_500, "ms").beside("10 databases", 1_000);
 
         assertThat(row.isMissed()).isFalse();
-        assertThat(row.expect(Row.Relation.BELOW, 1_500).isMissed()).isTrue();
-        assertThat(row.expectRatio(Row.Relation.AT_LEAST, 1.6).isMissed()).isTrue();
-        assertThat(row.expectRatio(Row.Relation.AT_MOST, 1.5).line(""))
+        assertThat(row.expect(Relation.BELOW, 1_500).isMissed()).isTrue();
+        assertThat(row.expectRatio(Relation.AT_LEAST, 1.6).isMissed()).isTrue();
+        assertThat(row.expectRatio(Relation.AT_MOST, 1.5).line(""))
                 .isEqualTo("| start | 10,000 | 1,500 ms | 1,000 ms (10 databases) | 1.50 × | ≤ 1.5 × | met |");
     }
 
@@ -40,7 +43,7 @@ class ArithmeticTest {
             delimiter = ' ',
             value = {"0 0", "10 10", "100 100", "0.504 0.5", "12.34 12.3", "1280.4 1,280", "-2.5 -2.5"})
     void numbersKeepTheirSignificantZeros(double value, String text) {
-        assertThat(Row.number(value)).isEqualTo(text);
+        assertThat(Numbers.format(value)).isEqualTo(text);
     }
 
     @Test

@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.bench.tenants;
+package io.meridian.bench.docs;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** A series of measurements. Not thread-safe. */
-final class Samples {
+public final class Samples {
     private final List<Double> values = new ArrayList<>();
 
-    static double millisSince(long startedNanos) {
+    public static double millisSince(long startedNanos) {
         return (System.nanoTime() - startedNanos) / 1e6;
     }
 
-    void add(double value) {
+    public void add(double value) {
         values.add(value);
     }
 
-    double median() {
+    public double median() {
         return percentile(50);
     }
 
     /** The smallest sample that at least this percentage of the samples does not exceed; there must be one. */
-    double percentile(int percent) {
-        return values.stream().sorted().toList().get(Math.ceilDiv(values.size() * percent, 100) - 1);
+    public double percentile(int percent) {
+        return values.stream().sorted().toList().get(Math.max(0, Math.ceilDiv(values.size() * percent, 100) - 1));
     }
 }

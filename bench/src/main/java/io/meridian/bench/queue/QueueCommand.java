@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.queue;
+
+import io.meridian.bench.docs.Heading;
+import io.meridian.bench.docs.MarkedSection;
+import io.meridian.bench.machine.MeasuringOptions;
+import io.meridian.bench.machine.NoisyMachineException;
+import io.meridian.bench.machine.QuietRule;
+import io.meridian.bench.system.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code bin/meridian bench queue}. */
+@Command(
+        name = "queue",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures the queue beside BullMQ on Redis: messages accepted and delivered per second, latency, timers, "
+                    + "workflow steps, a million delayed messages, and a change of leader. Needs Node.js, and takes "
+                    + "about 6 minutes.",
+            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
+                    + "disturbed the measurement."
+        })
+public final class QueueCommand implements Callable<Integer> {
+    private static final int MESSAGES_MIN = 500;
+    private static final int MESSAGES_MAX = 1_000_000;
+
+    private final Path root;
+    private final Path folder;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "PART",
+            description = "Measure only these parts: ${COMPLETION-CANDIDATES}.")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
+
+    @Option(
+            names = "--systems",
+            split = ",",
+            paramLabel = "SYSTEM",
+            description = "Measure only these systems: ${COMPLETION-CANDIDATES}. BullMQ goes by Redis' appendfsync.")
+    private Set<Column> columns = EnumSet.allOf(Column.class);
+
+    @Option(
+            names = "--messages",
+            defaultValue = "10000",
+            description = "Number of messages or timers in a trial. A backlog has twice as many. Default: 10000.")
+    private int messages;
+
+    @Option(
+            names = "--delayed",
+            defaultValue = "1000000",
+            description = "Number of messages that wait. Default: 1000000.")
+    private int delayed;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            description =
+                    "Span over which the timers fall due, and for which the waiting messages are watched. Default: 5.")
+    private int seconds;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Number of rounds of backlog, deliver and latency. Default: 3.")
+    private int rounds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description =
+                    "Time after which a system's warm-up is not repeated, even if its JIT compilers are busy. Default: 30.")
+    private int warmUpSeconds;
+
+    @Option(
+            names = "--markdown",
+            paramLabel = "FILE",
+            description = "Also write the table to a file, between its \"queue\" markers if it exists.")
+    private @Nullable Path markdown;
+
+    @Mixin
+    private MeasuringOptions measuring;
+
+    public QueueCommand() {
+        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/queue"));
+    }
+
+    // picocli injects the other fields.
+    @SuppressWarnings("NullAway.Init")
+    QueueCommand(Path root, Path folder) {
+        this.root = root.toAbsolutePath();
+        this.folder = this.root.resolve(folder);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        checkOptions();
+        QuietRule quiet = measuring.quiet();
+        try {
+            quiet.await();
+        } catch (NoisyMachineException e) {
+            progress("meridian bench: " + e.getMessage());
+            return NoisyMachineException.STATUS;
+        }
+        Folders.delete(folder);
+        Results results = new Results(quiet, this::progress);
+        String table = measure(results);
+        spec.commandLine().getOut().println(table);
+        spec.commandLine().getOut().flush();
+        boolean isRejected = results.isDisturbed() && !quiet.isForced();
+        if (markdown != null && !isRejected) {
+            MarkedSection.write(markdown, "queue", table);
+        }
+        if (results.hasFailures()) {
+            progress("meridian bench: the servers' logs are in " + folder);
+            return 1;
+        }
+        if (measuring.javaOpts().isEmpty()) {
+            Folders.delete(folder);
+        }
+        return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;
+    }
+
+    private void checkOptions() {
+        if (messages < MESSAGES_MIN || messages > MESSAGES_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--messages must be from " + MESSAGES_MIN + " to " + MESSAGES_MAX);
+        }
+        if (delayed < 1 || seconds < 1 || rounds < 1 || warmUpSeconds < 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--delayed, --seconds and --rounds must be at least 1, and --warm-up at least 0");
+        }
+        // Leave out the systems that no selected part measures.
+        columns = columns.stream()
+                .filter(column -> parts.stream().anyMatch(part -> part.measures(column)))
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Column.class)));
+        if (columns.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "none of these parts measures any of these systems");
+        }
+    }
+
+    /** Runs the trials up to the first failure, and returns the table. */
+    private String measure(Results results) throws InterruptedException {
+        Setup setup = new Setup(
+                root,
+                folder,
+                measuring.javaOpts(),
+                messages,
+                delayed,
+                Duration.ofSeconds(seconds),
+                rounds,
+                Duration.ofSeconds(warmUpSeconds));
+        Stages stages = new Stages(setup, parts, results);
+        try (stages) {
+            stages.run(columns);
+        } catch (IOException | RuntimeException e) {
+            results.fail(e);
+        }
+        results.announce("done");
+        return results.table(Heading.of(spec, setup.launcher()) + stages.versions());
+    }
+
+    private void progress(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+}
