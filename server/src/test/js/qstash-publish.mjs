@@ -250,4 +250,12 @@ check("after a rotation the former next key signs", async () => {
   await assert.rejects(verify(before.current));
 });
 
+check("a rotation that names the key to retire can be repeated", async () => {
+  const before = (await api("GET", "/v2/keys")).json;
+  const rotate = async () => (await api("POST", "/v2/keys/rotate", { body: { retire: before.current } })).json;
+  const after = await rotate();
+  assert.equal(after.current, before.next);
+  assert.deepEqual(await rotate(), after);
+});
+
 await run(() => receiver.close());

@@ -26,14 +26,24 @@ public final class SigningKeyOperations {
         }
     }
 
-    /** Makes the next key current. */
-    public record RotateSigningKeys(String next) implements QueueOperation.Write<SigningKeys> {
+    /**
+     * Makes the next key current.
+     *
+     * @param retired if it is given, nothing changes unless it is the current key, so that a repetition does no harm
+     */
+    public record RotateSigningKeys(String next, Optional<String> retired)
+            implements QueueOperation.Write<SigningKeys> {
+        public RotateSigningKeys(String next) {
+            this(next, Optional.empty());
+        }
+
         @Override
         public SigningKeys run(QueueState queue) {
             SigningKeys before = new ReadSigningKeys()
                     .run(queue)
                     .orElseThrow(() -> QueueError.NOTFOUND.because("there are no signing keys yet"));
-            return store(queue, new SigningKeys(before.next(), next));
+            boolean isDue = retired.map(before.current()::equals).orElse(true);
+            return isDue ? store(queue, new SigningKeys(before.next(), next)) : before;
         }
     }
 

@@ -12,6 +12,7 @@ import io.meridian.queue.common.RandomKeys;
 import io.meridian.queue.json.Json;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Shows and rotates the signing keys. Whoever knows them can forge deliveries, so both need the right to write. */
@@ -30,8 +31,9 @@ public final class KeyEndpoints {
     }
 
     private static Response rotate(QueueCall call) {
+        Optional<String> retired = Json.text(Json.parseObject(call.request().body()), "retire");
         var _ = keysOf(call);
-        return responseOf(call.run(new RotateSigningKeys(RandomKeys.next())));
+        return responseOf(call.run(new RotateSigningKeys(RandomKeys.next(), retired)));
     }
 
     private static Response responseOf(SigningKeys keys) {
