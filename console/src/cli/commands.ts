@@ -27,7 +27,9 @@ export function wordsBeforeSecret(line: Line): number | undefined {
 }
 
 export function hasSecret(line: Line): boolean {
-  return wordsBeforeSecret(line) !== undefined || URL_WITH_PASSWORD.test(line.text);
+  // A message's headers often have the destination's credentials.
+  const isMessage = nameOf(line)[0] === "QUEUE.PUBLISH";
+  return isMessage || wordsBeforeSecret(line) !== undefined || URL_WITH_PASSWORD.test(line.text);
 }
 
 export function isFlush(line: Line): boolean {

@@ -17,6 +17,7 @@ test.each([
   "CONFIG SET timeout 0 requirepass secret",
   "MIGRATE host 1 k 0 0 AUTH2 user secret",
   "redis-cli -a secret",
+  "queue.publish https://example.com body HEADER Authorization secret",
   "SET url rediss://default:secret@host:6379",
 ])("never keeps %s", (line) => {
   expect(kept(`${line}\nPING`)).toEqual(["PING"]);
