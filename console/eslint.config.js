@@ -19,6 +19,7 @@ const LAYERS = {
   usage: SHARED,
   values: SHARED,
   keys: [...SHARED, "values"],
+  queue: [...SHARED, "connect", "values"],
   settings: [...SHARED, "databases"],
 };
 

@@ -25,7 +25,7 @@ export class ApiError extends Error {
 export interface RequestOptions {
   method?: "GET" | "POST" | "PATCH" | "DELETE";
   query?: Record<string, string | number | undefined>;
-  /** Sent as JSON. */
+  /** Bytes are sent as they are, and anything else as JSON. */
   body?: unknown;
   headers?: Record<string, string>;
   signal?: AbortSignal;
@@ -33,6 +33,10 @@ export interface RequestOptions {
   token?: string;
   /** For event streams and blocking commands. */
   hasNoTimeout?: boolean;
+}
+
+function encode(body: unknown): BodyInit | undefined {
+  return body instanceof Uint8Array ? new Uint8Array(body) : JSON.stringify(body);
 }
 
 /** Sends a request to a path below `/v2`, and returns the response whatever its status. A 401 ends the session. */
@@ -50,7 +54,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
     response = await fetch(url, {
       method: options.method ?? "GET",
       headers: { Authorization: `Bearer ${token ?? ""}`, ...options.headers },
-      body: options.body === undefined ? undefined : JSON.stringify(options.body),
+      body: encode(options.body),
       signal: AbortSignal.any(signals.filter((signal) => signal !== undefined)),
     });
   } catch {

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useQuery } from "@tanstack/react-query";
+import { RotateCw } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { useCaller } from "../api/caller";
+import { useDatabase } from "../api/database";
+import { issuedTokens, secretsQuery } from "../api/secrets";
+import { useSession } from "../api/session";
+import { CodeBlock } from "../connect/CodeBlock";
+import "../connect/connect.css";
+import { shellWord } from "../connect/snippets";
+import { fromText, toBase64 } from "../lib/bytes";
+import { MASK } from "../ui/copy";
+import { Segmented } from "../ui/fields";
+import { Card } from "../ui/layout";
+import { Loading, messageOf, Notice } from "../ui/states";
+import { ConfirmButton } from "./actions";
+import { useQueue, useQueueKey } from "./QueueClient";
+import { SNIPPETS } from "./snippets";
+import type { SigningKeys } from "./types";
+
+/** The token that the caller may see. A created database's is in QStash's form, which a workflow's webhooks need. */
+function useToken(): { token?: string; isPending: boolean } {
+  const { database_id: id, configured } = useDatabase();
+  const ownToken = useSession().token;
+  const isOwnToken = useCaller().database_id !== undefined;
+  const { data, isLoading } = useQuery({ ...secretsQuery(id), enabled: !isOwnToken });
+  const token = isOwnToken ? ownToken : (data?.rest_token ?? issuedTokens(id).read()?.rest_token);
+  const isWrapped = !configured && /^(mdb|mrt)_/.test(token ?? "");
+  return {
+    token: isWrapped ? toBase64(fromText(JSON.stringify({ UserID: id, Password: token }))) : token,
+    isPending: isLoading,
+  };
+}
+
+function RotateButton({ keys }: { keys: SigningKeys }): ReactNode {
+  return (
+    <ConfirmButton
+      label="Rotate keys"
+      icon={RotateCw}
+      question="Rotate the signing keys?"
+      // Naming the key keeps a request that the browser repeats from also retiring the next one.
+      change={(queue) => queue.post("/keys/rotate", { retire: keys.current }).then(() => "Rotated the signing keys")}
+    >
+      The next key signs deliveries from now on, and a new one takes its place. Receivers that have both keys keep
+      working. Give them the new keys before you rotate again.
+    </ConfirmButton>
+  );
+}
+
+export function ConnectCard(): ReactNode {
+  const { rest_url: url, requires_signature: isSigned } = useDatabase();
+  const { canWriteData } = useCaller();
+  const queue = useQueue();
+  const { token, isPending } = useToken();
+  const keys = useQuery({
+    queryKey: [...useQueueKey(), "keys"],
+    queryFn: ({ signal }) => queue.get<SigningKeys>("/keys", {}, signal),
+    enabled: canWriteData,
+    gcTime: 0,
+  });
+  const [name, setName] = useState(SNIPPETS[0].name);
+  const snippet = SNIPPETS.find((each) => each.name === name) ?? SNIPPETS[0];
+  const dotEnv = (show: (secret: string) => string): string =>
+    [
+      `QSTASH_URL=${shellWord(url)}`,
+      `QSTASH_TOKEN=${token === undefined ? "YOUR_TOKEN" : show(token)}`,
+      ...(keys.data
+        ? [`QSTASH_CURRENT_SIGNING_KEY=${show(keys.data.current)}`, `QSTASH_NEXT_SIGNING_KEY=${show(keys.data.next)}`]
+        : []),
+    ].join("\n");
+  return (
+    <Card
+      title="Connect"
+      description="QStash’s and Upstash Workflow’s SDKs work unchanged."
+      actions={keys.data && <RotateButton keys={keys.data} />}
+    >
+      {isSigned && (
+        <Notice tone="warning">
+          This database accepts only signed REST requests, which these SDKs do not send. Publish with the command
+          QUEUE.PUBLISH.
+        </Notice>
+      )}
+      {keys.error && <Notice tone="warning">Cannot load the signing keys. {messageOf(keys.error)}</Notice>}
+      {isPending || keys.isLoading ? (
+        <Loading label="Loading the secrets" />
+      ) : (
+        <div className="field">
+          <CodeBlock title=".env" what="the .env file" code={dotEnv(shellWord)} masked={dotEnv(() => MASK)} />
+          <p className="field-hint">
+            {token === undefined && "Replace YOUR_TOKEN with a token of this database. "}
+            {canWriteData
+              ? "Receivers verify deliveries with the signing keys."
+              : "A read-only token cannot publish, and does not see the signing keys."}
+          </p>
+        </div>
+      )}
+      <Segmented
+        label="Snippet"
+        options={SNIPPETS.map((each) => ({ value: each.name, label: each.name }))}
+        value={name}
+        onChange={setName}
+      />
+      <CodeBlock title={snippet.place} what="the snippet" code={snippet.code} masked={snippet.code} />
+    </Card>
+  );
+}
