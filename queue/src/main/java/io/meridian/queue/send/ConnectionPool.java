@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** The idle connections of one event loop. Databases never share a connection. */
 final class ConnectionPool {
     static final int PER_DATABASE_MAX = 256;
+    static final int TOTAL_MAX = 1_024;
 
-    private static final int TOTAL_MAX = 1_024;
     private static final long SWEEP_MILLIS = 1_000;
 
     /** The requests that may use the same connections. */

@@ -196,7 +196,10 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         if (body.memoryBytes() > UNBUDGETED_BYTES) {
             if (reservation == null) {
                 Runnable resume = () -> loop.tryExecute(() -> proceed(() -> current.setReading(true)));
-                reservation = loop.shared().budget().open(database, resume);
+                Runnable cut = () -> loop.tryExecute(
+                        () -> proceed(() -> cut("a response's body was too slow while the node was short of memory")));
+                reservation = loop.shared().budget().open(database, resume, cut);
+                watchBody(reservation, 0);
             }
             current.setReading(reservation.resize(body.memoryBytes()));
         }
@@ -210,6 +213,18 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         } else if (body.isTooLong()) {
             finish(verdict());
         }
+    }
+
+    /**
+     * Samples how long a large body has waited for its receiver. Time that it is paused for memory does not count.
+     */
+    private void watchBody(ResponseBudget.Reservation held, long readingMillis) {
+        long slowMillis = loop.shared().settings().drainMillis();
+        if (readingMillis >= slowMillis) {
+            held.yieldIfNeeded();
+        }
+        long stepMillis = Math.min(slowMillis, CHECK_MILLIS);
+        drainTimer = after(stepMillis, () -> watchBody(held, readingMillis + (held.isPaused() ? 0 : stepMillis)));
     }
 
     /** Gives up the connection a second before the receiver says it will, so that few requests cross its close. */

@@ -2,9 +2,11 @@
 package io.meridian.queue.send;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * Bounds the memory of the response bodies that a node is receiving or has yet to store, in total and for each
@@ -13,6 +15,9 @@ import java.util.SequencedSet;
  * <p>Beyond a bound, responses stop reading until memory is released. The oldest one goes on, or else responses that
  * are all incomplete would wait for each other. So a database can exceed its share by one body. That excess does
  * not count against the node, because a single large response would otherwise pause all other databases.
+ *
+ * <p>Slow receivers could hold the whole budget until their timeouts. So while another database waits for the node's
+ * memory, a database with a slow response has all its responses cut: its paused ones only wait behind the slow one.
  */
 final class ResponseBudget {
     private static final int DATABASE_SHARE = 4;
@@ -21,6 +26,9 @@ final class ResponseBudget {
     private final long shareBytes;
     private final Usage node = new Usage();
     private final Map<String, Usage> databases = new HashMap<>();
+
+    /** The paused responses that their own database's share would let read. */
+    private final Set<Reservation> waitingForNode = new HashSet<>();
 
     private static final class Usage {
         final SequencedSet<Reservation> byAge = new LinkedHashSet<>();
@@ -36,10 +44,11 @@ final class ResponseBudget {
      * Opens an empty reservation.
      *
      * @param resume runs under the budget's lock, on any thread, when a paused response may read again
+     * @param cut runs in the same way when the response must end, so that its memory is released
      */
-    synchronized Reservation open(String database, Runnable resume) {
+    synchronized Reservation open(String database, Runnable resume, Runnable cut) {
         Reservation reservation =
-                new Reservation(database, databases.computeIfAbsent(database, _ -> new Usage()), resume);
+                new Reservation(database, databases.computeIfAbsent(database, _ -> new Usage()), resume, cut);
         reservation.usage.byAge.add(reservation);
         node.byAge.add(reservation);
         return reservation;
@@ -50,21 +59,37 @@ final class ResponseBudget {
         private final String database;
         private final Usage usage;
         private final Runnable resume;
+        private final Runnable cut;
         private long bytes;
         private boolean isPaused;
 
-        private Reservation(String database, Usage usage, Runnable resume) {
+        private Reservation(String database, Usage usage, Runnable resume, Runnable cut) {
             this.database = database;
             this.usage = usage;
             this.resume = resume;
+            this.cut = cut;
         }
 
         /** Records the memory that the response now holds, and returns whether it may go on reading. */
         boolean resize(long newBytes) {
             synchronized (ResponseBudget.this) {
                 charge(newBytes);
-                isPaused = !mayRead();
-                return !isPaused;
+                return pauseOrResume();
+            }
+        }
+
+        boolean isPaused() {
+            synchronized (ResponseBudget.this) {
+                return isPaused;
+            }
+        }
+
+        /** Cuts the responses of this slow one's database if another database waits for the node's memory. */
+        void yieldIfNeeded() {
+            synchronized (ResponseBudget.this) {
+                if (waitingForNode.stream().anyMatch(other -> !other.database.equals(database))) {
+                    usage.byAge.forEach(own -> own.cut.run());
+                }
             }
         }
 
@@ -74,13 +99,13 @@ final class ResponseBudget {
                     return;
                 }
                 charge(0);
+                waitingForNode.remove(this);
                 usage.byAge.remove(this);
                 if (usage.byAge.isEmpty()) {
                     databases.remove(database);
                 }
                 for (Reservation other : node.byAge) {
-                    if (other.isPaused && other.mayRead()) {
-                        other.isPaused = false;
+                    if (other.isPaused && other.pauseOrResume()) {
                         other.resume.run();
                     }
                 }
@@ -94,8 +119,16 @@ final class ResponseBudget {
             bytes = newBytes;
         }
 
-        private boolean mayRead() {
-            return isWithin(usage, shareBytes) && isWithin(node, limitBytes);
+        /** Returns whether the response may read. */
+        private boolean pauseOrResume() {
+            boolean isWithinShare = isWithin(usage, shareBytes);
+            isPaused = !isWithinShare || !isWithin(node, limitBytes);
+            if (isPaused && isWithinShare) {
+                waitingForNode.add(this);
+            } else {
+                waitingForNode.remove(this);
+            }
+            return !isPaused;
         }
 
         private boolean isWithin(Usage used, long limit) {

@@ -15,12 +15,18 @@ import io.meridian.engine.queue.model.Attempt.Verdict;
 import io.meridian.engine.queue.model.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How the sender opens, reuses and gives up connections. */
@@ -90,6 +96,57 @@ final class ConnectionTest {
             assertThat(failed.answer().error())
                     .isEqualTo("cannot connect to one.test:" + receiver.port() + ": connection refused");
         }
+    }
+
+    /** Linux drops the connection requests that a listener's full backlog has no room for. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aListenerThatAcceptsNothingTimesTheConnectionOut() throws Exception {
+        fixture.connectMillis = 200;
+        try (ServerSocket listener = new ServerSocket(0, 1, ScriptedReceiver.ADDRESS);
+                Socket _ = new Socket(ScriptedReceiver.ADDRESS, listener.getLocalPort());
+                Socket _ = new Socket(ScriptedReceiver.ADDRESS, listener.getLocalPort())) {
+            String authority = "127.0.0.1:" + listener.getLocalPort();
+            Attempt attempt = fixture.send("http://" + authority);
+            assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+            assertThat(attempt.answer().error()).isEqualTo("cannot connect to " + authority + ": timed out");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDatabaseKeepsABoundedNumberOfIdleConnections() throws Exception {
+        fixture.idleMillis = 3_600_000;
+        int count = ConnectionPool.PER_DATABASE_MAX + 1;
+        CyclicBarrier allArrived = new CyclicBarrier(count);
+        ScriptedReceiver receiver = fixture.receiver(peer -> {
+            while (true) {
+                peer.read();
+                allArrived.await();
+                peer.write(OK);
+            }
+        });
+        for (int round = 0; round < 2; round++) {
+            IntStream.range(0, count)
+                    .mapToObj(_ -> fixture.start("main", delivery(message(receiver.url()), 0, false)))
+                    .toList()
+                    .forEach(SenderFixture::await);
+        }
+        assertThat(receiver.connections()).isEqualTo(count + 1);
+    }
+
+    @Test
+    @Tag("long")
+    void aFullPoolClosesItsOldestConnection() throws Exception {
+        fixture.idleMillis = 3_600_000;
+        ScriptedReceiver receiver = fixture.receiver(always(OK));
+        // "Aa" and "BB" have the same hash code, so all these databases have the same event loop and pool.
+        IntFunction<String> database =
+                i -> Integer.toBinaryString(1 << 16 | i).replace("0", "Aa").replace("1", "BB");
+        IntStream.concat(IntStream.rangeClosed(0, ConnectionPool.TOTAL_MAX), IntStream.of(1))
+                .forEach(i -> await(fixture.start(database.apply(i), delivery(message(receiver.url()), 0, false))));
+        assertThat(receiver.ended.take()).isEqualTo(1);
+        assertThat(receiver.connections()).isEqualTo(ConnectionPool.TOTAL_MAX + 1);
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ResponseBudgetTest {
     private final ResponseBudget budget = new ResponseBudget(400);
     private final List<String> resumed = new ArrayList<>();
+    private final List<String> cut = new ArrayList<>();
 
     @Test
     void aDatabaseBeyondItsSharePausesOnlyItsOwnYoungerResponses() {
@@ -37,7 +38,22 @@ final class ResponseBudgetTest {
         assertThat(resumed).containsExactly("e", "f");
     }
 
+    @Test
+    void aSlowDatabaseIsCutOnlyWhileAnotherWaitsForTheNode() {
+        ResponseBudget.Reservation slow = open("a");
+        assertThat(slow.resize(100)).isTrue();
+        assertThat(open("a").resize(100)).isFalse();
+        assertThat(List.of("b", "c", "d")).allMatch(database -> open(database).resize(100));
+        assertThat(open("b").resize(1)).isFalse();
+        slow.yieldIfNeeded();
+        assertThat(cut).isEmpty();
+
+        assertThat(open("e").resize(1)).isFalse();
+        slow.yieldIfNeeded();
+        assertThat(cut).containsExactly("a", "a");
+    }
+
     private ResponseBudget.Reservation open(String database) {
-        return budget.open(database, () -> resumed.add(database));
+        return budget.open(database, () -> resumed.add(database), () -> cut.add(database));
     }
 }

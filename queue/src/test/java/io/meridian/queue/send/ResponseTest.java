@@ -153,6 +153,25 @@ final class ResponseTest {
     }
 
     @Test
+    void stalledResponsesThatFillTheBudgetStarveNoOtherDatabase() throws Exception {
+        fixture.responseBytes = 400_000;
+        fixture.drainMillis = 500;
+        String head = "HTTP/1.1 200 OK\r\nContent-Length: 200000\r\n\r\n";
+        ScriptedReceiver stalling = fixture.receiver(
+                peer -> peer.read().write(head + "x".repeat(150_000)).awaitClose());
+        ScriptedReceiver quick = fixture.receiver(always(head + "x".repeat(200_000)));
+        for (int i = 0; i < 12; i++) {
+            Sending stalled = fixture.start("slow" + i % 4, delivery(message(stalling.url()), 0, true));
+            var _ = stalled.attempt().thenRun(stalled::release);
+            stalling.requests.take();
+        }
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(fixture.send(quick.url()).answer().body().length()).isEqualTo(200_000);
+        }
+    }
+
+    @Test
     void aResponseHoldsItsMemoryUntilItIsReleased() throws Exception {
         fixture.responseBytes = 4 << 20;
         ScriptedReceiver receiver =

@@ -37,6 +37,7 @@ final class SenderFixture implements AfterEachCallback {
     List<String> rules = DestinationRules.LOOPBACK_ONLY;
     List<X509Certificate> authorities = List.of();
     boolean signsStandardWebhooks;
+    int connectMillis = 30_000;
     long stallMillis = 60_000;
     long drainMillis = 60_000;
     long idleMillis = 60_000;
@@ -83,7 +84,13 @@ final class SenderFixture implements AfterEachCallback {
                     (address, port) -> cluster.contains(address, port),
                     System::currentTimeMillis,
                     new SenderSettings(
-                            this::resolve, authorities, 30_000, stallMillis, drainMillis, idleMillis, responseBytes));
+                            this::resolve,
+                            authorities,
+                            connectMillis,
+                            stallMillis,
+                            drainMillis,
+                            idleMillis,
+                            responseBytes));
         }
         return sender;
     }
