@@ -3,6 +3,7 @@ package io.meridian.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.queue.QueueClient;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -21,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +40,8 @@ final class ExamplesIT {
     @RegisterExtension
     private static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.threeRegions(1)
             .withRoundTripMillis(10)
-            .with("management: {token-key: " + "s".repeat(32) + "}\n"));
+            .with("management: {token-key: " + "s".repeat(32) + "}\n"
+                    + "queue: {destinations: {allow: '127.0.0.0/8, no-public'}}\n"));
 
     private final Web web = new Web();
 
@@ -80,7 +84,12 @@ final class ExamplesIT {
     private record Server(ServerProcess process, String url) implements AutoCloseable {
         static Server start(Program program, String node, String... arguments)
                 throws IOException, InterruptedException {
-            ServerProcess process = ServerProcess.start(line(program, arguments), environmentFor(node));
+            return start(program, environmentFor(node), arguments);
+        }
+
+        static Server start(Program program, Map<String, String> environment, String... arguments)
+                throws IOException, InterruptedException {
+            ServerProcess process = ServerProcess.start(line(program, arguments), environment);
             try {
                 String said = process.awaitLine(line -> line.matches(ADDRESS));
                 return new Server(process, said.replaceAll(ADDRESS, "$1"));
@@ -295,6 +304,37 @@ final class ExamplesIT {
             }
             assertThat(client.run("HGET links:status " + site.url())).isEqualTo("200");
             assertThat(client.number("XLEN links")).isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anOrderIsChargedOnceAndShippedAfterItsPayment() throws Exception {
+        QueueClient queue = new QueueClient(CLUSTER.get().restUrl("eu-1"), LocalCluster.token("us"), "");
+        Map<String, String> environment = new HashMap<>(environmentFor("eu-1"));
+        environment.putAll(queue.environment());
+        try (Server shop = Server.start(node(), environment, example("jobs/shop.js"))) {
+            String order = shop.url() + "/orders?id=17";
+            Supplier<String> state = () -> web.get(order).body();
+            assertThat(web.send("POST", shop.url() + "/jobs/charge", "18").statusCode())
+                    .isEqualTo(401);
+            for (int i = 0; i < 2; i++) {
+                assertThat(web.send("POST", order, "tea").statusCode()).isEqualTo(202);
+            }
+            Await.until(
+                    "the workflow waits for the payment",
+                    () -> !queue.get("/v2/waiters/paid").ok().isEmpty());
+            assertThat(state.get()).isEqualTo("{\"item\":\"tea\",\"state\":\"charged\"}");
+
+            assertThat(web.send("POST", shop.url() + "/payments?id=17", "").statusCode())
+                    .isEqualTo(204);
+            Await.until(state, () -> state.get().contains("shipped"));
+            Await.until(
+                    "the schedule has reported one sale",
+                    () -> web.get(shop.url() + "/report").body().equals("{\"sales\":1}"));
+        } finally {
+            // No delivery may reach the shop's port after it is closed.
+            queue.post("/v2/meridian/pause", "").ok();
         }
     }
 
