@@ -16,7 +16,8 @@ public enum Limit {
     REPLY_BYTES(1L << 10, 70L << 20),
     SCRIPT_STEPS(ScriptBudget.SCRIPT_STEPS_MIN, ScriptBudget.SCRIPT_STEPS_MAX),
     TIME_PER_MINUTE_MILLIS(1, 120_000),
-    SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L);
+    SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L),
+    MESSAGES_PER_DAY(1, 1_000_000_000_000L);
 
     private final long min;
     private final long max;
@@ -71,6 +72,7 @@ public enum Limit {
             case SCRIPT_STEPS -> ifSet(limits.hasScriptSteps(), limits.getScriptSteps());
             case TIME_PER_MINUTE_MILLIS -> ifSet(limits.hasTimePerMinuteMillis(), limits.getTimePerMinuteMillis());
             case SLEEP_AFTER_MILLIS -> ifSet(limits.hasSleepAfterMillis(), limits.getSleepAfterMillis());
+            case MESSAGES_PER_DAY -> ifSet(limits.hasMessagesPerDay(), limits.getMessagesPerDay());
         };
     }
 
@@ -90,6 +92,7 @@ public enum Limit {
             case SCRIPT_STEPS -> limits.setScriptSteps(value);
             case TIME_PER_MINUTE_MILLIS -> limits.setTimePerMinuteMillis(value);
             case SLEEP_AFTER_MILLIS -> limits.setSleepAfterMillis(value);
+            case MESSAGES_PER_DAY -> limits.setMessagesPerDay(value);
         }
     }
 }

@@ -42,14 +42,15 @@ final class ArchitectureTest {
 
             engine engine.codec engine.ordered
             engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
-            engine.database engine.placement engine.usage engine.script engine.keyspace engine.option engine.command
+            engine.database engine.placement engine.queue.model engine.usage
+            engine.script engine.keyspace engine.option engine.command
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
             engine.family.hash engine.family.stream engine.family.json.document engine.family.json.path
             engine.family.json engine.family.generic engine.family.dump engine.family.script engine.family.pubsub
             engine.family.acl engine.family.connection engine.family.cluster engine.family.server
             engine.family.catalog
-            engine.queue.model engine.queue engine.queue.inspect
+            engine.queue engine.queue.inspect
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.queue engine.family

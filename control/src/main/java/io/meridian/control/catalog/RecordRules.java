@@ -152,6 +152,7 @@ final class RecordRules {
                 record.getRevision(),
                 record.getTokenGeneration(),
                 record.getLimits().hasMemoryBytes() ? record.getLimits().getMemoryBytes() : Long.MAX_VALUE,
+                record.getLimits().getMessagesPerDay(),
                 record.getUsersList().stream()
                         .map(user -> Bytes.of(user.getName()))
                         .toList(),

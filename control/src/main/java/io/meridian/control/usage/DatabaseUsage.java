@@ -5,6 +5,7 @@ import io.meridian.control.catalog.FormerOwners;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.NodeUsage;
 import io.meridian.router.route.FeedWire;
@@ -19,6 +20,7 @@ import java.util.stream.LongStream;
 public final class DatabaseUsage {
     private final State state;
     private final UsageByDay traffic;
+    private final QueueUsage queue;
     private final List<GroupUsage> parts;
 
     /** Whether the figures can be trusted. */
@@ -30,10 +32,11 @@ public final class DatabaseUsage {
         DISPUTED
     }
 
-    /** @param traffic from the main group */
-    DatabaseUsage(State state, UsageByDay traffic, List<GroupUsage> parts) {
+    /** The traffic and the queue are those of the main group. */
+    DatabaseUsage(State state, UsageByDay traffic, QueueUsage queue, List<GroupUsage> parts) {
         this.state = state;
         this.traffic = traffic;
+        this.queue = queue;
         this.parts = List.copyOf(parts);
     }
 
@@ -49,6 +52,10 @@ public final class DatabaseUsage {
         return parts.stream().mapToLong(GroupUsage::bytes).sum();
     }
 
+    public QueueUsage.Status queueStatus() {
+        return queue.status();
+    }
+
     public UsageTotals on(long day) {
         BigInteger byteSeconds = BigInteger.ZERO;
         for (GroupUsage part : parts) {
@@ -58,7 +65,7 @@ public final class DatabaseUsage {
                         byteSeconds.add(BigInteger.valueOf(part.byteSeconds().value(row, 0)));
             }
         }
-        return new UsageTotals(traffic.on(day), byteSeconds);
+        return new UsageTotals(traffic.on(day), byteSeconds, queue.on(day));
     }
 
     public UsageTotals in(YearMonth month) {
@@ -89,6 +96,6 @@ public final class DatabaseUsage {
         UsageByDay all = traffic.copy();
         nodes.forEach((node, answer) ->
                 all.report(Bytes.of(node), answer.getProcessId(), FeedWire.amounts(answer.getTotal()), today));
-        return new DatabaseUsage(state, all, parts);
+        return new DatabaseUsage(state, all, queue, parts);
     }
 }

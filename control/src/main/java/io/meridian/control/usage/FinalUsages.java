@@ -10,9 +10,11 @@ import io.meridian.control.records.RecordBatch;
 import io.meridian.control.records.RecordStore;
 import io.meridian.control.records.StoredRecord;
 import io.meridian.engine.database.DayTable;
+import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.FinalUsageRecord;
+import io.meridian.proto.QueueUsed;
 import io.meridian.proto.UsageShare;
 import io.meridian.router.route.FeedWire;
 import java.math.BigInteger;
@@ -174,15 +176,31 @@ public final class FinalUsages {
     }
 
     private static UsageShare withTotals(UsageShare.Builder share, UsageTotals totals) {
+        DailyCounts queue = totals.queue();
         return share.setTraffic(FeedWire.record(totals.traffic()))
+                .setQueue(QueueUsed.newBuilder()
+                        .setPublished(queue.published())
+                        .setAttempts(queue.attempts())
+                        .setDelivered(queue.delivered())
+                        .setFailed(queue.failed())
+                        .setCanceled(queue.canceled())
+                        .setBytes(queue.bytes()))
                 .setByteSeconds(ByteString.copyFrom(totals.byteSeconds().toByteArray()))
                 .build();
     }
 
     static UsageTotals totalsOf(UsageShare share) {
+        QueueUsed queue = share.getQueue();
         return new UsageTotals(
                 FeedWire.amounts(share.getTraffic()),
-                new BigInteger(share.getByteSeconds().toByteArray()));
+                new BigInteger(share.getByteSeconds().toByteArray()),
+                new DailyCounts(
+                        queue.getPublished(),
+                        queue.getAttempts(),
+                        queue.getDelivered(),
+                        queue.getFailed(),
+                        queue.getCanceled(),
+                        queue.getBytes()));
     }
 
     /** Removes one batch of expired records, and merges one batch if there are too many. */

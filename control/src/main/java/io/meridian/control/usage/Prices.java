@@ -6,11 +6,17 @@ import java.math.RoundingMode;
 import java.time.YearMonth;
 
 /**
- * A price list. Requests are read and write commands; bandwidth is the bytes in both directions.
+ * A price list. Requests are read and write commands; bandwidth is the bytes in both directions; messages are
+ * those that the queue has accepted, however often they are attempted.
  *
  * @param currency an ISO 4217 code; it is only a label
  */
-public record Prices(String currency, BigDecimal per100kRequests, BigDecimal perGibBandwidth, BigDecimal perGibMonth) {
+public record Prices(
+        String currency,
+        BigDecimal per100kRequests,
+        BigDecimal perGibBandwidth,
+        BigDecimal perGibMonth,
+        BigDecimal per100kMessages) {
     /** Each cost is rounded once, to this many decimals; sums of costs are exact. */
     public static final int DECIMALS = 6;
 
@@ -18,17 +24,21 @@ public record Prices(String currency, BigDecimal per100kRequests, BigDecimal per
     private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
     /** An amount of money, by what it is charged for. */
-    public record Cost(BigDecimal requests, BigDecimal bandwidth, BigDecimal storage) {
+    public record Cost(BigDecimal requests, BigDecimal bandwidth, BigDecimal storage, BigDecimal messages) {
         private static final BigDecimal NONE = BigDecimal.valueOf(0, DECIMALS);
 
-        public static final Cost ZERO = new Cost(NONE, NONE, NONE);
+        public static final Cost ZERO = new Cost(NONE, NONE, NONE, NONE);
 
         public BigDecimal total() {
-            return requests.add(bandwidth).add(storage);
+            return requests.add(bandwidth).add(storage).add(messages);
         }
 
         public Cost plus(Cost other) {
-            return new Cost(requests.add(other.requests), bandwidth.add(other.bandwidth), storage.add(other.storage));
+            return new Cost(
+                    requests.add(other.requests),
+                    bandwidth.add(other.bandwidth),
+                    storage.add(other.storage),
+                    messages.add(other.messages));
         }
     }
 
@@ -40,7 +50,8 @@ public record Prices(String currency, BigDecimal per100kRequests, BigDecimal per
                 cost(
                         new BigDecimal(usage.byteSeconds()),
                         perGibMonth,
-                        GIB.multiply(BigDecimal.valueOf(Months.seconds(month)))));
+                        GIB.multiply(BigDecimal.valueOf(Months.seconds(month)))),
+                cost(BigDecimal.valueOf(usage.queue().published()), per100kMessages, REQUESTS_UNIT));
     }
 
     private static BigDecimal cost(BigDecimal quantity, BigDecimal price, BigDecimal unit) {

@@ -13,6 +13,7 @@ import io.meridian.engine.family.connection.UsageCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import java.time.Duration;
@@ -66,6 +67,11 @@ public final class UsageReader {
     /** Reads one database's usage from one day to another, both included. */
     public DatabaseUsage read(Database database, long firstDay, long lastDay) {
         removeExpiredKeys(database);
+        return readWithoutWaking(database, firstDay, lastDay);
+    }
+
+    /** Like {@link #read(Database, long, long)}, but expired keys of a sleeping database may still count as storage. */
+    public DatabaseUsage readWithoutWaking(Database database, long firstDay, long lastDay) {
         DatabaseUsage usage = readAsIs(database, firstDay, lastDay);
         if (usage.state() != State.COMPLETE) {
             throw incomplete(database, usage.state());
@@ -199,6 +205,7 @@ public final class UsageReader {
         return new DatabaseUsage(
                 isDisputed ? State.DISPUTED : isClosed ? State.CLOSED : State.COMPLETE,
                 main == null ? UsageByDay.NONE : main.traffic(),
+                main == null ? QueueUsage.NONE : main.queue(),
                 List.copyOf(parts.values()));
     }
 }

@@ -2,20 +2,22 @@
 package io.meridian.control.usage;
 
 import io.meridian.engine.database.UsageByDay.Amounts;
+import io.meridian.engine.queue.model.DailyCounts;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.YearMonth;
 
 /** A database's usage over some days. */
-public record UsageTotals(Amounts traffic, BigInteger byteSeconds) {
-    public static final UsageTotals NOTHING = new UsageTotals(Amounts.NOTHING, BigInteger.ZERO);
+public record UsageTotals(Amounts traffic, BigInteger byteSeconds, DailyCounts queue) {
+    public static final UsageTotals NOTHING = new UsageTotals(Amounts.NOTHING, BigInteger.ZERO, DailyCounts.ZERO);
 
     private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
     private static final int BYTE_HOUR_DECIMALS = 3;
 
     public UsageTotals plus(UsageTotals other) {
-        return new UsageTotals(traffic.plus(other.traffic), byteSeconds.add(other.byteSeconds));
+        return new UsageTotals(
+                traffic.plus(other.traffic), byteSeconds.add(other.byteSeconds), queue.plus(other.queue));
     }
 
     /** Rounded for display; costs are computed from the byte-seconds. */

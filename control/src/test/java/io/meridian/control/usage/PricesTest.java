@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.control.common.ControlException;
 import io.meridian.engine.database.DayTable;
 import io.meridian.engine.database.UsageByDay.Amounts;
+import io.meridian.engine.queue.model.DailyCounts;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.YearMonth;
@@ -17,12 +18,14 @@ class PricesTest {
     private static final long GIB = 1L << 30;
     private static final YearMonth FEBRUARY = YearMonth.of(2027, 2);
     private static final Prices PRICES =
-            new Prices("EUR", new BigDecimal("0.2"), new BigDecimal("0.03"), new BigDecimal("0.25"));
+            new Prices("EUR", new BigDecimal("0.2"), new BigDecimal("0.03"), new BigDecimal("0.25"), BigDecimal.ZERO);
 
     @Test
     void costsAreExactDecimals() {
         UsageTotals usage = new UsageTotals(
-                new Amounts(100_000, 50_001, 999, GIB, 2 * GIB, 7), BigInteger.valueOf(4 * GIB * 14 * 86_400));
+                new Amounts(100_000, 50_001, 999, GIB, 2 * GIB, 7),
+                BigInteger.valueOf(4 * GIB * 14 * 86_400),
+                new DailyCounts(5, 5, 5, 0, 0, 5));
 
         Prices.Cost cost = PRICES.costOf(usage, FEBRUARY);
 
@@ -33,9 +36,19 @@ class PricesTest {
     }
 
     @Test
+    void aMessageCostsTheSameHoweverOftenItIsAttempted() {
+        Prices prices = new Prices("EUR", BigDecimal.ONE, BigDecimal.ONE, BigDecimal.ONE, new BigDecimal("1.5"));
+        UsageTotals usage =
+                new UsageTotals(Amounts.NOTHING, BigInteger.ZERO, new DailyCounts(200_001, 900_000, 1, 2, 3, GIB));
+
+        assertThat(prices.costOf(usage, FEBRUARY).total().toPlainString()).isEqualTo("3.000015");
+    }
+
+    @Test
     void hugeUsageDoesNotWrapAround() {
         long max = Long.MAX_VALUE;
-        UsageTotals day = new UsageTotals(new Amounts(max, max, 0, max, max, 0), BigInteger.valueOf(max));
+        UsageTotals day =
+                new UsageTotals(new Amounts(max, max, 0, max, max, 0), BigInteger.valueOf(max), DailyCounts.ZERO);
 
         assertThat(PRICES.costOf(day.plus(day), FEBRUARY).total())
                 .isGreaterThan(PRICES.costOf(day, FEBRUARY).total());

@@ -27,9 +27,9 @@ import io.meridian.engine.keyspace.ReadContext;
 import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
-import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ public final class GroupState {
      * Changes a database's hidden keys in a restored state that no other thread uses. It wakes the database, and passes
      * the lock of any restore into it. Replicas that make the same calls reach the same state.
      */
-    public <T> T changeRestored(int database, Function<HiddenKeyspace, T> change) {
+    public <T> T changeRestored(int database, Function<MeteredKeyspace, T> change) {
         keys.beginEntry();
         keys.beginItem(database);
         keys.residency().enter(database, true);

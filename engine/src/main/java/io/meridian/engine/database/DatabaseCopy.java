@@ -13,11 +13,18 @@ import java.util.List;
  * @param uuid tells the database apart from any other that is given the same id
  * @param tokenGeneration increases with each token rotation
  * @param memoryBytesMax the database's memory limit; {@link Long#MAX_VALUE} if it has none
+ * @param messagesPerDay the daily quota of its queue; 0 if that of the nodes applies
  * @param users the names of the record's users, whose ACL changes a rotation clears
  * @param record opaque to the engine
  */
 public record DatabaseCopy(
-        Bytes uuid, long revision, long tokenGeneration, long memoryBytesMax, List<Bytes> users, Bytes record) {
+        Bytes uuid,
+        long revision,
+        long tokenGeneration,
+        long memoryBytesMax,
+        long messagesPerDay,
+        List<Bytes> users,
+        Bytes record) {
     private static final int OVERHEAD_BYTES = 200;
     private static final int USER_BYTES = 60;
 
@@ -38,7 +45,8 @@ public record DatabaseCopy(
      * Serializes the copy.
      *
      * <pre>
-     * copy = uuid:bytes revision:varint tokenGeneration:varint memoryBytesMax:i64 count:varint user:bytes* record:bytes
+     * copy = uuid:bytes revision:varint tokenGeneration:varint memoryBytesMax:i64 messagesPerDay:varint
+     *        count:varint user:bytes* record:bytes
      * </pre>
      */
     public void writeTo(ByteWriter out) {
@@ -46,6 +54,7 @@ public record DatabaseCopy(
         out.varint(revision);
         out.varint(tokenGeneration);
         out.i64(memoryBytesMax);
+        out.varint(messagesPerDay);
         out.varint(users.size());
         users.forEach(out::bytes);
         out.bytes(record);
@@ -56,6 +65,7 @@ public record DatabaseCopy(
         long revision = in.varint();
         long tokenGeneration = in.varint();
         long memoryBytesMax = in.i64();
+        long messagesPerDay = in.varint();
         List<Bytes> users = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             users.add(in.bytes().copy());
@@ -65,6 +75,7 @@ public record DatabaseCopy(
                 revision,
                 tokenGeneration,
                 memoryBytesMax,
+                messagesPerDay,
                 users,
                 in.bytes().copy());
     }

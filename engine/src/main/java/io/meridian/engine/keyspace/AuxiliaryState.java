@@ -29,6 +29,7 @@ import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.usage.StorageLedger;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -66,6 +69,7 @@ public final class AuxiliaryState {
     private static final int NONCES = 20;
     private static final int SCRIPT_COUNTS = 21;
     private static final int STORAGE = 22;
+    private static final int QUEUE_USAGE = 23;
     private static final int RESTORE_LOCK = 30;
 
     /** A restore suspends expiry, eviction and moves as an import does, but never times out. */
@@ -90,6 +94,7 @@ public final class AuxiliaryState {
     private final Map<Integer, AclUsers> users = new ConcurrentSkipListMap<>();
     private final Map<Integer, IdempotencyTable> idempotencyTables = new ConcurrentSkipListMap<>();
     private final TreeMap<Integer, UsageByDay> usages = new TreeMap<>();
+    private final TreeMap<Integer, QueueUsage> queueUsages = new TreeMap<>();
     private final Map<Integer, NonceTable> nonceTables = new ConcurrentSkipListMap<>();
     private MetadataDocument metadata = MetadataDocument.NONE;
     private final TreeMap<Integer, ImportProgress> imports = new TreeMap<>();
@@ -168,7 +173,8 @@ public final class AuxiliaryState {
                 keys,
                 history.bytes(),
                 usage(database).between(firstDay, lastDay),
-                history.until(nowSecond).between(firstDay, lastDay));
+                history.until(nowSecond).between(firstDay, lastDay),
+                queueUsage(database).between(firstDay, lastDay));
     }
 
     RecordTable records() {
@@ -202,6 +208,7 @@ public final class AuxiliaryState {
                 changedUsers.add(database);
             }
             usages.remove(database);
+            queueUsages.remove(database);
             imports.remove(database);
             Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
@@ -355,6 +362,22 @@ public final class AuxiliaryState {
         return usages.computeIfAbsent(database, _ -> new UsageByDay());
     }
 
+    QueueUsage queueUsage(int database) {
+        return queueUsages.getOrDefault(database, QueueUsage.NONE);
+    }
+
+    void queueUsage(int database, QueueUsage now) {
+        queueUsages.compute(database, (_, _) -> now.isEmpty() ? null : now);
+    }
+
+    void forEachQueue(IntPredicate isWanted, ObjIntConsumer<QueueUsage> visitor) {
+        queueUsages.forEach((database, usage) -> {
+            if (isWanted.test(database)) {
+                visitor.accept(usage, database);
+            }
+        });
+    }
+
     public MetadataDocument metadata() {
         return metadata;
     }
@@ -382,7 +405,7 @@ public final class AuxiliaryState {
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
      *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
-     *           | 21 script counts of the usage | 22 storage history | 30 restore lock
+     *           | 21 script counts of the usage | 22 storage history | 23 usage of the queue | 30 restore lock
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -427,6 +450,7 @@ public final class AuxiliaryState {
                 all.add(new Frozen(SCRIPT_COUNTS, database, copy::writeScriptsTo));
             }
         });
+        queueUsages.forEach((database, used) -> all.add(new Frozen(QUEUE_USAGE, database, used::writeTo)));
         storage.freeze((content, database) -> all.add(new Frozen(STORAGE, database, content)));
         nonceTables.forEach((database, nonces) -> all.add(new Frozen(NONCES, database, nonces.frozen())));
         MetadataDocument kept = metadata;
@@ -468,6 +492,7 @@ public final class AuxiliaryState {
                 case NONCES -> noncesToChange(database).replace(in);
                 case SCRIPT_COUNTS -> usageToChange(database).readScriptsFrom(in);
                 case STORAGE -> storage.readFrom(database, in);
+                case QUEUE_USAGE -> queueUsage(database, QueueUsage.readFrom(in));
                 case METADATA ->
                     metadata = new MetadataDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));

@@ -2,17 +2,19 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
+import io.meridian.engine.usage.MeteredKeyspace;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keyspace for one command. Its keys never expire, and cause no keyspace notifications. */
-final class HiddenKeys implements HiddenKeyspace {
+final class HiddenKeys implements MeteredKeyspace {
     /** The work units of one lookup or change, which takes about 2 microseconds with its encoding. */
     private static final int ACCESS_WORK_UNITS = 16;
 
@@ -48,6 +50,8 @@ final class HiddenKeys implements HiddenKeyspace {
         DatabaseKeys before = group.databases().find(database);
         Bytes secrets = before == null ? Bytes.EMPTY : before.secrets();
         removal.run();
+        group.auxiliary()
+                .queueUsage(database, group.auxiliary().queueUsage(database).with(QueueUsage.Status.EMPTY));
         if (!secrets.isEmpty() && group.databases().isMain(database)) {
             group.atToChange(database, GroupKeys.HIDDEN).put(SECRETS, slotOf(SECRETS, secrets, version));
         }
@@ -104,6 +108,23 @@ final class HiddenKeys implements HiddenKeyspace {
 
     private static @Nullable Entry entryOf(@Nullable Object slot) {
         return slot == null ? null : new Entry(Slot.key(slot), ((StringValue) Slot.value(slot)).peek());
+    }
+
+    @Override
+    public QueueUsage usage() {
+        return group.auxiliary().queueUsage(view.database);
+    }
+
+    @Override
+    public void setUsage(QueueUsage usage) {
+        requireMutation();
+        group.auxiliary().queueUsage(view.database, usage);
+    }
+
+    @Override
+    public long ownMessagesPerDay() {
+        DatabaseCopy copy = group.auxiliary().databases().find(view.database);
+        return copy == null ? 0 : copy.messagesPerDay();
     }
 
     @Override

@@ -10,16 +10,18 @@ import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.engine.ordered.Alarms;
-import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.MeteredKeyspace;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,7 +175,7 @@ public interface KeyspaceView {
     void forEach(BiPredicate<Bytes, Value> visitor);
 
     /** The database's hidden keys, which only its main group has. A mutation may change them. */
-    HiddenKeyspace hiddenKeys();
+    MeteredKeyspace hiddenKeys();
 
     /** The heap bytes of the database's hidden keys. It does not wake the database. */
     long hiddenBytes();
@@ -195,6 +197,9 @@ public interface KeyspaceView {
 
     /** What the group has recorded about any database, from one day to another. It does not wake the database. */
     GroupUsage usageOf(int database, long firstDay, long lastDay);
+
+    /** Visits the databases whose queues the group serves and that have ever used them, by id. It wakes none. */
+    void forEachQueue(ObjIntConsumer<QueueUsage> visitor);
 
     /** The managed databases of the group, for reading only. */
     OpenDatabases databases();

@@ -8,6 +8,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
@@ -28,6 +29,7 @@ import java.util.Queue;
  *       | 6 bringsUsers:u8 copy                        the record of a managed database; see DatabaseCopy
  *       | 21 script counts of the preceding usage      as in a snapshot
  *       | 22 storage history                           see StorageByDay
+ *       | 23 usage of the queue                        see QueueUsage
  * </pre>
  */
 final class MovedBatch {
@@ -40,6 +42,7 @@ final class MovedBatch {
     static final int NONCES = 20;
     static final int SCRIPT_COUNTS = 21;
     static final int STORAGE = 22;
+    static final int QUEUE_USAGE = 23;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -83,6 +86,7 @@ final class MovedBatch {
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
                 case SCRIPT_COUNTS -> keys.auxiliary().usageToChange(database).readScriptsFrom(in);
+                case QUEUE_USAGE -> keys.auxiliary().queueUsage(database, QueueUsage.readFrom(in));
                 case STORAGE ->
                     keys.auxiliary()
                             .storage()

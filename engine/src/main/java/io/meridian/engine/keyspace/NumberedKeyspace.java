@@ -9,7 +9,7 @@ import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.KeyEvent;
-import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Optional;
@@ -234,7 +234,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     @Override
-    public HiddenKeyspace hiddenKeys() {
+    public MeteredKeyspace hiddenKeys() {
         return new HiddenKeys(this, version);
     }
 

@@ -15,17 +15,19 @@ import io.meridian.engine.eviction.AccessStamps;
 import io.meridian.engine.eviction.KeyAccess;
 import io.meridian.engine.eviction.ReplicaReads;
 import io.meridian.engine.ordered.Alarms;
-import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.pubsub.SubscriberTable;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
 import io.meridian.engine.usage.GroupUsage;
+import io.meridian.engine.usage.MeteredKeyspace;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.Value;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -241,7 +243,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
-    public HiddenKeyspace hiddenKeys() {
+    public MeteredKeyspace hiddenKeys() {
         return new HiddenKeys(this, 0);
     }
 
@@ -302,6 +304,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     public GroupUsage usageOf(int id, long firstDay, long lastDay) {
         return keys.auxiliary()
                 .usageOf(id, keys.databases().keyCount(id), keys.wallSecond(nowMillis()), firstDay, lastDay);
+    }
+
+    @Override
+    public void forEachQueue(ObjIntConsumer<QueueUsage> visitor) {
+        keys.auxiliary().forEachQueue(keys.databases()::isMain, visitor);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.meridian.engine.notify.Effects;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.usage.QueueUsage;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -258,6 +259,10 @@ public final class OutboundKeys {
             batch.add(MovedBatch.USAGE, usage::writeTo);
             if (hasLeft && usage.hasScripts()) {
                 batch.add(MovedBatch.SCRIPT_COUNTS, usage::writeScriptsTo);
+            }
+            QueueUsage queue = auxiliary.queueUsage(database);
+            if ((hasLeft || hasTakenHidden) && !queue.isEmpty()) {
+                batch.add(MovedBatch.QUEUE_USAGE, queue::writeTo);
             }
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
         }

@@ -118,8 +118,9 @@ public final class Publisher {
         checkQuotas(spec.target(), dueMillis - queue.nowMillis());
         spec.callback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
         spec.failureCallback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
-        if (limits.messagesPerDay() > 0 && queue.totals().today().published() >= limits.messagesPerDay()) {
-            throw QueueError.THROTTLED.because("daily quota of " + limits.messagesPerDay() + " messages exceeded");
+        long messagesPerDay = queue.messagesPerDay();
+        if (messagesPerDay > 0 && queue.totals().today().published() >= messagesPerDay) {
+            throw QueueError.THROTTLED.because("daily quota of " + messagesPerDay + " messages exceeded");
         }
     }
 

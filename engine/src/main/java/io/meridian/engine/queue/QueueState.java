@@ -8,6 +8,8 @@ import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.DueTick;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.usage.MeteredKeyspace;
+import io.meridian.engine.usage.QueueUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,11 @@ import java.util.function.Supplier;
 
 /** One database's queue, for the duration of one operation. */
 public final class QueueState {
-    private final HiddenKeyspace keys;
+    /** How long QUEUE.PUBLISH may go on using outdated limits. Changing it needs a feature level. */
+    private static final long LIMITS_REFRESH_MILLIS = 1_000;
+
+    private final MeteredKeyspace keys;
+    private final QueueUsage usageBefore;
     private final List<QueueExtension> extensions;
     private final Tables tables;
     private final long nowMillis;
@@ -23,12 +29,13 @@ public final class QueueState {
     private final List<DueTick> dueTicks = new ArrayList<>();
     private Totals totals;
 
-    public QueueState(HiddenKeyspace keys, List<QueueExtension> extensions) {
+    public QueueState(MeteredKeyspace keys, List<QueueExtension> extensions) {
         this.keys = keys;
         this.extensions = extensions;
         this.tables = new Tables(keys);
         this.nowMillis = keys.nowMillis();
-        this.totals = new Totals(tables, nowMillis);
+        this.usageBefore = keys.usage();
+        this.totals = new Totals(tables, nowMillis, usageBefore);
         this.timers = new Timers(tables);
     }
 
@@ -39,7 +46,9 @@ public final class QueueState {
      */
     public <R> R apply(QueueOperation<R> operation, Optional<QueueLimits> limits) {
         try {
-            limits.ifPresent(given -> totals.limits = given);
+            // A stored copy of the database's own quota would outlast a change of its plan.
+            limits.ifPresent(
+                    given -> totals.limits = keys.ownMessagesPerDay() > 0 ? given.withMessagesPerDay(0) : given);
             R result = operation.run(this);
             boolean isClaimable = lanes().hasClaimable();
             if (isClaimable != totals.isClaimable) {
@@ -49,6 +58,7 @@ public final class QueueState {
             retention().setAlarm();
             extensions.forEach(extension -> extension.afterWrite(this));
             totals.save();
+            keys.setUsage(totals.usage());
             return result;
         } catch (RuntimeException failed) {
             tables.rollBack();
@@ -56,16 +66,23 @@ public final class QueueState {
         }
     }
 
+    /** Undoes a write that has succeeded. */
+    public void rollBack() {
+        tables.rollBack();
+        keys.setUsage(usageBefore);
+    }
+
     /** Runs a part of a write. If that is refused, only its own changes are undone, so that the caller can go on. */
     public <R> R atomically(Supplier<R> part) {
         totals.save();
-        totals = new Totals(tables, nowMillis);
+        QueueUsage usage = totals.usage();
+        totals = new Totals(tables, nowMillis, usage);
         int savepoint = tables.savepoint();
         try {
             return part.get();
         } catch (CommandException refused) {
             tables.rollBackTo(savepoint);
-            totals = new Totals(tables, nowMillis);
+            totals = new Totals(tables, nowMillis, usage);
             throw refused;
         }
     }
@@ -84,6 +101,19 @@ public final class QueueState {
 
     public QueueLimits limits() {
         return totals.limits;
+    }
+
+    /** The daily quota that applies; 0 for no limit. */
+    long messagesPerDay() {
+        long own = keys.ownMessagesPerDay();
+        return own > 0 ? own : totals.limits.messagesPerDay();
+    }
+
+    /** Makes the leader send a {@link Sync} soon, which stores its limits. For a write that has brought none. */
+    public void requestLimits() {
+        if (!lanes().hasClaimable()) {
+            timers.move(Timers.Alarm.of(Timers.Kind.LIMITS, 0), 0, Timers.coarse(nowMillis, LIMITS_REFRESH_MILLIS));
+        }
     }
 
     public Timers timers() {

@@ -4,7 +4,6 @@ package io.meridian.engine.queue;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.queue.model.Claim;
-import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.DeadLetter;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.FifoQueue;
@@ -68,9 +67,6 @@ public final class QueueTables {
 
     /** By name. */
     public static final Table<UrlGroup> URL_GROUPS = Table.of(16, UrlGroup.class);
-
-    /** By day since 1970. */
-    public static final Table<DailyCounts> DAYS = Table.of(17, DailyCounts.class);
 
     private QueueTables() {}
 }

@@ -29,7 +29,7 @@ public final class RestoreOperations {
                     && queue.tables().first(QueueTables.ALARMS, Key.ROOT).isEmpty()) {
                 return false;
             }
-            queue.totals().setPaused(true);
+            queue.totals().pauseAfterRestore();
             queue.tables()
                     .rows(QueueTables.CLAIMS, Key.ROOT)
                     .map(Tables.Row::value)

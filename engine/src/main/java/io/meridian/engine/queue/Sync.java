@@ -93,6 +93,7 @@ public record Sync(
                 case LANE -> queue.lanes().onAlarm(alarm.name());
                 case FIFO_DELETION -> queue.fifoQueues().cancelLine(alarm, 1);
                 case DEDUPLICATION -> queue.publisher().expire(alarm.name());
+                case LIMITS -> {} // Every write of the dispatcher stores them.
                 case RETENTION -> queue.totals().retentionAlarmMillis = 0;
                 default -> queue.extensions().forEach(extension -> extension.onAlarm(queue, alarm));
             }

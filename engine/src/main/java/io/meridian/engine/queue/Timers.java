@@ -23,7 +23,9 @@ public final class Timers {
         SCHEDULE,
         WORKFLOW_WAIT,
         WORKFLOW_EXPIRY,
-        FIFO_DELETION
+        FIFO_DELETION,
+        /** Only brings the leader's limits to the database. */
+        LIMITS
     }
 
     /** Identifies what is due, by a number or a name. */

@@ -5,17 +5,19 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.QueueUsage.Pause;
 import java.util.concurrent.TimeUnit;
 
 /** The counters and settings of a queue. They are read once per operation, and written once if they have changed. */
 public final class Totals {
-    private static final int DAYS_KEPT = 93;
 
     private final Tables tables;
     private final Stored before;
     private final long nowMillis;
     private final long day;
-    private DailyCounts counted = DailyCounts.ZERO;
+    private QueueUsage usage;
+    private boolean isPausedByRestore;
 
     long lastNumber;
     long unfinished;
@@ -52,7 +54,9 @@ public final class Totals {
             long numberedMillis,
             long timeOrderedFrom) {}
 
-    Totals(Tables tables, long nowMillis) {
+    Totals(Tables tables, long nowMillis, QueueUsage usage) {
+        this.usage = usage;
+        this.isPausedByRestore = usage.status().pause() == Pause.RESTORED;
         this.tables = tables;
         this.nowMillis = nowMillis;
         this.day = TimeUnit.MILLISECONDS.toDays(nowMillis);
@@ -89,16 +93,26 @@ public final class Totals {
     /** Pauses or resumes all deliveries. */
     public void setPaused(boolean paused) {
         isPaused = paused;
+        isPausedByRestore = false;
+    }
+
+    void pauseAfterRestore() {
+        isPaused = true;
+        isPausedByRestore = true;
+    }
+
+    /** The usage, with what this operation has counted and changed so far. */
+    public QueueUsage usage() {
+        Pause pause = !isPaused ? Pause.NONE : isPausedByRestore ? Pause.RESTORED : Pause.REQUESTED;
+        return usage.with(new QueueUsage.Status(unfinished - active, deadLetters, pause));
     }
 
     void count(DailyCounts more) {
-        counted = counted.plus(more);
+        usage = usage.plus(day, more);
     }
 
     public DailyCounts today() {
-        return tables.find(QueueTables.DAYS, Key.of(day))
-                .orElse(DailyCounts.ZERO)
-                .plus(counted);
+        return usage.on(day);
     }
 
     void save() {
@@ -109,15 +123,6 @@ public final class Totals {
         Stored now = current();
         if (!now.equals(before)) {
             tables.put(QueueTables.TOTALS, Key.ROOT, now);
-        }
-        if (counted.equals(DailyCounts.ZERO)) {
-            return;
-        }
-        DailyCounts today = today();
-        tables.put(QueueTables.DAYS, Key.of(day), today);
-        if (today.equals(counted)) {
-            tables.ascending(QueueTables.DAYS, Key.ROOT, Key.of(Math.max(0, day - DAYS_KEPT)))
-                    .forEach(old -> tables.remove(QueueTables.DAYS, old.key()));
         }
     }
 }

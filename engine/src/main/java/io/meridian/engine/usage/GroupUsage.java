@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param bytes the current size that is metered
  * @param traffic meaningful only in the database's main group
  * @param byteSeconds in column 0, up to the time of the read
+ * @param queue meaningful only in the database's main group
  */
 public record GroupUsage(
         boolean isOpen,
@@ -25,7 +26,8 @@ public record GroupUsage(
         long keys,
         long bytes,
         UsageByDay traffic,
-        DayTable byteSeconds) {
+        DayTable byteSeconds,
+        QueueUsage queue) {
     public Bytes encoded() {
         ByteWriter out = new ByteWriter(128);
         out.u8(isOpen ? 1 : 0);
@@ -35,6 +37,7 @@ public record GroupUsage(
         traffic.writeTo(out);
         traffic.writeScriptsTo(out);
         byteSeconds.writeTo(out);
+        queue.writeTo(out);
         return out.toBytes();
     }
 
@@ -48,6 +51,7 @@ public record GroupUsage(
         long bytes = in.varint();
         UsageByDay traffic = UsageByDay.readFrom(in);
         traffic.readScriptsFrom(in);
-        return new GroupUsage(isOpen, ownership, keys, bytes, traffic, DayTable.readFrom(in, 1));
+        return new GroupUsage(
+                isOpen, ownership, keys, bytes, traffic, DayTable.readFrom(in, 1), QueueUsage.readFrom(in));
     }
 }

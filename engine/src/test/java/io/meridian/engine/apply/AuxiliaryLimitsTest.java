@@ -73,7 +73,7 @@ class AuxiliaryLimitsTest {
     }
 
     private void limitTo(long revision, long bytes) {
-        DatabaseCopy copy = new DatabaseCopy(Bytes.of("uuid"), revision, 1, bytes, List.of(), Bytes.EMPTY);
+        DatabaseCopy copy = new DatabaseCopy(Bytes.of("uuid"), revision, 1, bytes, 0, List.of(), Bytes.EMPTY);
         run(OpenDatabases.SYSTEM_ID, CatalogCommands.updateLine(SHOP, copy));
     }
 
@@ -135,7 +135,7 @@ class AuxiliaryLimitsTest {
     /** A leader whose disk is full accepts only the commands that add nothing. */
     @Test
     void aFullDiskStopsARestoreButNotItsCancellationOrATokenRotation() {
-        DatabaseCopy copy = new DatabaseCopy(Bytes.of("uuid"), 3, 2, LIMIT, List.of(), Bytes.EMPTY);
+        DatabaseCopy copy = new DatabaseCopy(Bytes.of("uuid"), 3, 2, LIMIT, 0, List.of(), Bytes.EMPTY);
         assertThat(Stream.of(
                         RestoreCommands.lockLine(1, 0, "us/0", Layout.first("us/0"), Bytes.EMPTY),
                         RestoreCommands.flushLine(1),

@@ -130,6 +130,7 @@ class CatalogCommandsTest {
                 revision,
                 tokenGeneration,
                 1 << 20,
+                0,
                 List.of(AclUsers.DEFAULT),
                 Bytes.of("record " + revision));
     }
@@ -309,7 +310,7 @@ class CatalogCommandsTest {
 
         assertThat(us.open(SHOP, copy(4, 7))).isEqualTo(copy(5, 7));
         assertThat(us.open(SHOP, copy(6, 6))).isEqualTo(copy(5, 7));
-        assertThat(us.open(SHOP, new DatabaseCopy(Bytes.of("other"), 9, 9, Long.MAX_VALUE, List.of(), Bytes.EMPTY)))
+        assertThat(us.open(SHOP, new DatabaseCopy(Bytes.of("other"), 9, 9, Long.MAX_VALUE, 0, List.of(), Bytes.EMPTY)))
                 .isEqualTo(copy(5, 7));
     }
 

@@ -42,6 +42,12 @@ class RehearsalTest {
 
     private void assertAborted(Reply reply, String reason) {
         assertThat(reply).asString().contains("EXECABORT", reason);
+        assertThat(state.view(0, 0, MILLIS, 0)
+                        .usageOf(0, 0, Long.MAX_VALUE)
+                        .queue()
+                        .isEmpty())
+                .as("nothing is billed")
+                .isTrue();
         assertThat(state.size()).isZero();
         assertThat(state.view(0, 0, MILLIS, 0).alarms().of(0)).isEqualTo(Alarms.NEVER);
     }
@@ -80,8 +86,8 @@ class RehearsalTest {
     @Tag("long")
     void transactionIsBoundedInMessages() {
         assertAborted(exec(Collections.nCopies(20_000, PUBLISH)), "too many or too large messages");
-        assertThat(exec(Collections.nCopies(5_000, PUBLISH))).isInstanceOf(Reply.Array.class);
-        assertThat(unfinished()).isEqualTo(5_000);
+        assertThat(exec(Collections.nCopies(2_000, PUBLISH))).isInstanceOf(Reply.Array.class);
+        assertThat(unfinished()).isEqualTo(2_000);
     }
 
     @Test

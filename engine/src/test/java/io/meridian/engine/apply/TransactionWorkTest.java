@@ -46,7 +46,7 @@ final class TransactionWorkTest {
     @BeforeEach
     void createDatabase() {
         DatabaseCopy copy =
-                new DatabaseCopy(Bytes.of("uuid"), 1, 1, 1 << 30, List.of(AclUsers.DEFAULT), Bytes.of("record"));
+                new DatabaseCopy(Bytes.of("uuid"), 1, 1, 1 << 30, 0, List.of(AclUsers.DEFAULT), Bytes.of("record"));
         var _ = run(OpenDatabases.SYSTEM_ID, CatalogCommands.openLine(CREATED, copy));
     }
 

@@ -10,7 +10,6 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.Publish;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.ordered.Alarms;
-import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.manage.FifoQueueOperations;
 import io.meridian.engine.queue.manage.FlowControlOperations;
@@ -270,13 +269,7 @@ class QueueSimulationTest {
             }
             assertThat(handled).containsAll(published);
             FIFO_NAMES.forEach(name -> runUnlessRefused(new FifoQueueOperations.DeleteFifoQueue(name)));
-            assertThat(queue.redis.state().size(0))
-                    .as("the totals and the daily counts")
-                    .isEqualTo(1
-                            + queue.state()
-                                    .tables()
-                                    .rows(QueueTables.DAYS, Key.ROOT)
-                                    .count());
+            assertThat(queue.redis.state().size(0)).as("the totals").isEqualTo(1);
         }
     }
 }

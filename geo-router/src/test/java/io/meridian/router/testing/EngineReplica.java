@@ -177,7 +177,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
                     .open(
                             database,
                             new DatabaseCopy(
-                                    Bytes.of("uuid-" + database), 1, 0, Long.MAX_VALUE, List.of(), Bytes.EMPTY));
+                                    Bytes.of("uuid-" + database), 1, 0, Long.MAX_VALUE, 0, List.of(), Bytes.EMPTY));
         } finally {
             lock.writeLock().unlock();
         }

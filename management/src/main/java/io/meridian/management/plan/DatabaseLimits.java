@@ -22,7 +22,10 @@ public record DatabaseLimits(
         Long timePerMinuteMillis,
 
         @Doc("The idle time after which it leaves memory; 0 for never.") @Nullable
-        Long sleepAfterMillis) {
+        Long sleepAfterMillis,
+
+        @Doc("How many messages its queue accepts per UTC day.") @Nullable
+        Long messagesPerDay) {
     public static DatabaseLimits of(LimitsRecord limits) {
         return new DatabaseLimits(
                 Limit.MEMORY_BYTES.of(limits),
@@ -33,7 +36,8 @@ public record DatabaseLimits(
                 Limit.REPLY_BYTES.of(limits),
                 Limit.SCRIPT_STEPS.of(limits),
                 Limit.TIME_PER_MINUTE_MILLIS.of(limits),
-                Limit.SLEEP_AFTER_MILLIS.of(limits));
+                Limit.SLEEP_AFTER_MILLIS.of(limits),
+                Limit.MESSAGES_PER_DAY.of(limits));
     }
 
     public @Nullable Long valueOf(Limit limit) {
@@ -47,6 +51,7 @@ public record DatabaseLimits(
             case SCRIPT_STEPS -> scriptSteps;
             case TIME_PER_MINUTE_MILLIS -> timePerMinuteMillis;
             case SLEEP_AFTER_MILLIS -> sleepAfterMillis;
+            case MESSAGES_PER_DAY -> messagesPerDay;
         };
     }
 }

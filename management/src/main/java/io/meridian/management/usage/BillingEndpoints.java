@@ -57,7 +57,15 @@ public final class BillingEndpoints {
 
             @Doc("Commands that are free, such as PING.") long otherCommands,
             @Doc("Received and sent.") long bandwidthBytes,
-            BigDecimal byteHours) {
+            BigDecimal byteHours,
+
+            @Doc("The messages that the queue has accepted.")
+            long messages,
+
+            @Doc("The attempts to deliver messages.") long messageAttempts,
+
+            @Doc("The size of the accepted messages' bodies.")
+            long messageBytes) {
         static Usage of(UsageTotals totals) {
             Amounts traffic = totals.traffic();
             return new Usage(
@@ -67,17 +75,21 @@ public final class BillingEndpoints {
                     traffic.scripts(),
                     traffic.others(),
                     traffic.bandwidthBytes(),
-                    totals.byteHours());
+                    totals.byteHours(),
+                    totals.queue().published(),
+                    totals.queue().attempts(),
+                    totals.queue().bytes());
         }
     }
 
     /** Amounts of money are decimal strings, so that no client rounds them. */
-    public record Cost(String requests, String bandwidth, String storage, String total) {
+    public record Cost(String requests, String bandwidth, String storage, String messages, String total) {
         static @Nullable Cost of(Optional<Prices.Cost> known) {
             return known.map(cost -> new Cost(
                             cost.requests().toPlainString(),
                             cost.bandwidth().toPlainString(),
                             cost.storage().toPlainString(),
+                            cost.messages().toPlainString(),
                             cost.total().toPlainString()))
                     .orElse(null);
         }
@@ -88,13 +100,15 @@ public final class BillingEndpoints {
             String currency,
             @JsonProperty("per_100k_requests") String per100kRequests,
             String perGibBandwidth,
-            String perGibMonth) {
+            String perGibMonth,
+            @JsonProperty("per_100k_messages") String per100kMessages) {
         static @Nullable PriceList of(Optional<Prices> known) {
             return known.map(list -> new PriceList(
                             list.currency(),
                             list.per100kRequests().toPlainString(),
                             list.perGibBandwidth().toPlainString(),
-                            list.perGibMonth().toPlainString()))
+                            list.perGibMonth().toPlainString(),
+                            list.per100kMessages().toPlainString()))
                     .orElse(null);
         }
     }

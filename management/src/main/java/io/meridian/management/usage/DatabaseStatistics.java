@@ -49,6 +49,10 @@ public record DatabaseStatistics(
 
         @Nullable Long totalMonthlyBandwidth,
         @Doc("The byte-months so far.") @Nullable Long totalMonthlyStorage,
+
+        @Doc("The messages that the queue has accepted.") @Nullable
+        Long totalMonthlyMessages,
+
         @Doc("0 if no prices are configured.") @Nullable BigDecimal totalMonthlyBilling,
         @Nullable String currency,
 

@@ -91,8 +91,12 @@ public final class StatisticsEndpoints {
         return new View(database, statistics.of(database, period), prices).build(period);
     }
 
-    private static DataPoint point(long second, BigDecimal value) {
+    static DataPoint point(long second, BigDecimal value) {
         return new DataPoint(GO_TIME.format(Instant.ofEpochSecond(second)), value);
+    }
+
+    static String weekdayOf(long day) {
+        return LocalDate.ofEpochDay(day).getDayOfWeek().getDisplayName(TextStyle.FULL, Locale.ENGLISH);
     }
 
     private static BigDecimal rounded(double value) {
@@ -123,10 +127,7 @@ public final class StatisticsEndpoints {
                     mean(Commands.WRITES),
                     quantile(Commands.WRITES, 0.99),
                     commandCounts(),
-                    days().mapToObj(day -> LocalDate.ofEpochDay(day)
-                                    .getDayOfWeek()
-                                    .getDisplayName(TextStyle.FULL, Locale.ENGLISH))
-                            .toList(),
+                    days().mapToObj(StatisticsEndpoints::weekdayOf).toList(),
                     daily((usage, _) -> BigDecimal.valueOf(usage.traffic().commands())),
                     daily((usage, _) -> BigDecimal.valueOf(usage.traffic().bandwidthBytes())),
                     daily(this::costOf),
@@ -141,6 +142,7 @@ public final class StatisticsEndpoints {
                     count(monthly, Amounts::scripts),
                     count(monthly, Amounts::bandwidthBytes),
                     monthly.map(usage -> usage.byteMonths(month)).orElse(null),
+                    monthly.map(usage -> usage.queue().published()).orElse(null),
                     cost.orElse(null),
                     prices.map(Prices::currency).orElse(null),
                     cost.map(spent -> BudgetThrottle.isExhausted(database, spent))

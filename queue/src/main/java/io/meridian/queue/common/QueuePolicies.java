@@ -3,7 +3,9 @@ package io.meridian.queue.common;
 
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Limit;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -45,12 +47,16 @@ public record QueuePolicies(
                 given.queues(),
                 given.urlGroups(),
                 given.endpoints(),
-                given.messagesPerDay(),
+                ownMessagesPerDay(database).orElse(given.messagesPerDay()),
                 Math.min(given.logBytes(), memoryBytesMax.applyAsLong(database.id()) / LOG_MEMORY_DIVISOR),
                 given.logMillis(),
                 given.deadLetterMillis());
         return new QueuePolicy(
                 limits, policy.allowedDestinations(), policy.configuredKeys(), policy.signsStandardWebhooks());
+    }
+
+    private static Optional<Long> ownMessagesPerDay(Database database) {
+        return database.record().map(record -> Limit.MESSAGES_PER_DAY.of(record.getLimits()));
     }
 
     /** The largest body that fits into a command of this size. */

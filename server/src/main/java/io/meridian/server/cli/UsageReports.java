@@ -42,6 +42,7 @@ final class UsageReports {
                                 "SCRIPTS",
                                 "BANDWIDTH",
                                 "BYTE-HOURS",
+                                "MESSAGES",
                                 Terminal.printable("COST " + currency)))
                 .toList();
     }
@@ -58,6 +59,7 @@ final class UsageReports {
                         .decimalValue()
                         .setScale(0, RoundingMode.HALF_EVEN)
                         .toPlainString(),
+                usage.path("messages").asText(),
                 item.path("cost").path("total").asText("-"));
         return Stream.concat(Stream.of(first), figures).map(Terminal::printable).toList();
     }

@@ -33,6 +33,8 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
             "billing.per-gib-month",
             PRICE,
             "The price of storing 1 GiB for a calendar month, with any number of replicas.");
+    static final Setting<BigDecimal> MESSAGES = Setting.optional(
+            "billing.per-100k-messages", PRICE, "The price of 100,000 messages of the queue. Retries are free.");
     static final Setting<String> CURRENCY =
             Setting.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
     static final Setting<Integer> THROTTLE = Setting.withDefault(
@@ -42,15 +44,16 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
             "How many commands per second this node runs for a database that has used up its monthly budget.");
 
     /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(REQUESTS, BANDWIDTH, STORAGE, CURRENCY, THROTTLE);
+    static final List<Setting<?>> ALL = List.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, CURRENCY, THROTTLE);
 
     static BillingSettings of(Values values) {
         Prices prices = new Prices(
                 values.get(CURRENCY),
                 values.find(REQUESTS).orElse(BigDecimal.ZERO),
                 values.find(BANDWIDTH).orElse(BigDecimal.ZERO),
-                values.find(STORAGE).orElse(BigDecimal.ZERO));
-        boolean isPriced = Stream.of(REQUESTS, BANDWIDTH, STORAGE).anyMatch(values::has);
+                values.find(STORAGE).orElse(BigDecimal.ZERO),
+                values.find(MESSAGES).orElse(BigDecimal.ZERO));
+        boolean isPriced = Stream.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES).anyMatch(values::has);
         return new BillingSettings(isPriced ? Optional.of(prices) : Optional.empty(), values.get(THROTTLE));
     }
 

@@ -24,7 +24,7 @@ final class LimitTypes {
         return switch (limit) {
             case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES ->
                 SettingType.bytes(text(limit.min(), BYTES_OF), text(limit.max(), BYTES_OF));
-            case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS ->
+            case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS, MESSAGES_PER_DAY ->
                 SettingType.longCount(limit.min(), limit.max());
             case TIME_PER_MINUTE_MILLIS ->
                 millisOrZero(SettingType.duration(text(limit.min(), MILLIS_OF), text(limit.max(), MILLIS_OF)));
@@ -50,7 +50,8 @@ final class LimitTypes {
         return switch (limit) {
             case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES ->
                 value % 1_024 == 0 ? Optional.of(text(value, BYTES_OF)) : Optional.empty();
-            case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS -> Optional.of(Long.toString(value));
+            case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS, MESSAGES_PER_DAY ->
+                Optional.of(Long.toString(value));
             case TIME_PER_MINUTE_MILLIS -> Optional.of(value == 0 ? "0s" : text(value, MILLIS_OF));
             case SLEEP_AFTER_MILLIS -> Optional.of(value == 0 ? "never" : text(value, MILLIS_OF));
         };

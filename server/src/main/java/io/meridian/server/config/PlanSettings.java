@@ -51,7 +51,11 @@ public final class PlanSettings {
             row(
                     Limit.SLEEP_AFTER_MILLIS,
                     "sleep-after",
-                    "The idle time after which it sleeps, and the longest that its owner may choose."));
+                    "The idle time after which it sleeps, and the longest that its owner may choose."),
+            row(
+                    Limit.MESSAGES_PER_DAY,
+                    "messages-per-day",
+                    "The daily message quota of its queue, in place of `queue.messages-per-day`."));
 
     /** In documentation order. */
     static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(

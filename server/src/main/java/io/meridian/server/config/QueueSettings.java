@@ -3,6 +3,8 @@ package io.meridian.server.config;
 
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.metadata.AddressList;
+import io.meridian.metadata.Limit;
 import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.destination.DestinationRules;
@@ -31,7 +33,8 @@ public record QueueSettings(
         QueuePolicy standard,
         Map<String, QueuePolicy> configured,
         Map<String, String> userIds,
-        Optional<Path> authorities) {
+        Optional<Path> authorities,
+        List<String> sourceAddresses) {
     private static final SettingType<List<String>> RULES = new SettingType<>(
             "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
             text -> Stream.of(text.split(","))
@@ -50,8 +53,8 @@ public record QueueSettings(
             "queue.enabled",
             SettingType.BOOLEAN,
             "true",
-            "Whether this node serves the queue's HTTP API and delivers messages. Stored messages are kept either "
-                    + "way. Use the same `queue` settings on all nodes; their limits apply to each database.");
+            "Whether this node serves the queue's HTTP API and commands, and delivers messages. Stored messages are kept "
+                    + "either way. Use the same `queue` settings on all nodes; their limits apply to each database.");
     static final Setting<List<String>> ALLOW = Setting.optional(
             "queue.destinations.allow",
             RULES,
@@ -63,6 +66,11 @@ public record QueueSettings(
             SettingType.PATH,
             "A PEM file with CA certificates that deliveries trust in addition to those of the JDK. It is read when "
                     + "the node starts.");
+    static final Setting<AddressList> SOURCE_ADDRESSES = Setting.optional(
+            "queue.source-addresses",
+            new SettingType<>(
+                    "addresses or CIDR blocks separated by commas, like 203.0.113.0/28", AddressList::parse, false),
+            "The addresses from which receivers see deliveries come. They are only reported, by `GET /v2/qstash/ipv4`.");
     static final Setting<Boolean> STANDARD_WEBHOOKS = Setting.withDefault(
             "queue.standard-webhooks",
             SettingType.BOOLEAN,
@@ -103,8 +111,8 @@ public record QueueSettings(
             "queue.endpoints-max", SettingType.count(1, 1_000), "100", "The most endpoints of a URL group.");
     static final Setting<Long> MESSAGES_PER_DAY = Setting.optional(
             "queue.messages-per-day",
-            SettingType.longCount(1, 1_000_000_000_000L),
-            "The daily (UTC) message quota of a database. If unset, there is no limit.");
+            LimitTypes.of(Limit.MESSAGES_PER_DAY),
+            "The daily (UTC) message quota of a database that has none of its own or from its plan. If unset, there is no limit.");
     static final Setting<Long> LOG_BYTES = Setting.withDefault(
             "queue.log-bytes",
             SettingType.bytes("0", "1TiB"),
@@ -127,6 +135,10 @@ public record QueueSettings(
             "databases.<database>.queue.standard-webhooks",
             SettingType.BOOLEAN,
             "Replaces `queue.standard-webhooks` for this database.");
+    static final Setting<Long> OWN_MESSAGES_PER_DAY = Setting.optional(
+            "databases.<database>.queue.messages-per-day",
+            LimitTypes.of(Limit.MESSAGES_PER_DAY),
+            "Replaces `queue.messages-per-day` for this database.");
     static final Setting<String> CURRENT_KEY = Setting.optional(
             "databases.<database>.queue.current-signing-key",
             KEY,
@@ -145,6 +157,7 @@ public record QueueSettings(
             ENABLED,
             ALLOW,
             CA_FILE,
+            SOURCE_ADDRESSES,
             STANDARD_WEBHOOKS,
             MESSAGE_BYTES,
             DELAY,
@@ -162,6 +175,7 @@ public record QueueSettings(
             DEAD_LETTER_RETENTION,
             OWN_ALLOW,
             OWN_STANDARD_WEBHOOKS,
+            OWN_MESSAGES_PER_DAY,
             CURRENT_KEY,
             NEXT_KEY,
             USER_ID);
@@ -169,6 +183,7 @@ public record QueueSettings(
     public QueueSettings {
         configured = Map.copyOf(configured);
         userIds = Map.copyOf(userIds);
+        sourceAddresses = List.copyOf(sourceAddresses);
     }
 
     static QueueSettings of(Values values) {
@@ -183,14 +198,22 @@ public record QueueSettings(
             configured.put(
                     database,
                     new QueuePolicy(
-                            standard.limits(),
+                            values.find(OWN_MESSAGES_PER_DAY, database)
+                                    .map(standard.limits()::withMessagesPerDay)
+                                    .orElse(standard.limits()),
                             values.find(OWN_ALLOW, database).orElse(standard.allowedDestinations()),
                             values.find(CURRENT_KEY, database)
                                     .map(current -> new SigningKeys(current, values.get(NEXT_KEY, database))),
                             values.find(OWN_STANDARD_WEBHOOKS, database).orElse(standard.signsStandardWebhooks())));
             userIds.put(database, values.find(USER_ID, database).orElse(database));
         }
-        return new QueueSettings(values.get(ENABLED), standard, configured, userIds, values.find(CA_FILE));
+        return new QueueSettings(
+                values.get(ENABLED),
+                standard,
+                configured,
+                userIds,
+                values.find(CA_FILE),
+                values.find(SOURCE_ADDRESSES).map(AddressList::entries).orElse(List.of()));
     }
 
     private static QueueLimits limitsOf(Values values) {

@@ -26,6 +26,7 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,7 +57,7 @@ public final class RestoreCommands {
      *
      * @param onRestored adapts the hidden keys that a restore has loaded, in the step that admits clients again
      */
-    public static List<Command> all(Consumer<HiddenKeyspace> onRestored) {
+    public static List<Command> all(Consumer<MeteredKeyspace> onRestored) {
         return Stream.<Command>of(
                         MERIDIAN.write(
                                 "MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
@@ -199,7 +200,7 @@ public final class RestoreCommands {
         };
     }
 
-    private static Mutation unlock(Args args, Consumer<HiddenKeyspace> onRestored) {
+    private static Mutation unlock(Args args, Consumer<MeteredKeyspace> onRestored) {
         long id = args.longAt(2);
         long commands = args.longAt(3);
         return (keys, _) -> {

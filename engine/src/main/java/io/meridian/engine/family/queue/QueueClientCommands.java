@@ -56,7 +56,7 @@ public final class QueueClientCommands {
             public Runnable rehearse(Keyspace keys) {
                 QueueState queue = QueueCommands.stateOf(keys);
                 var _ = apply(parsed, queue);
-                return queue.tables()::rollBack;
+                return queue::rollBack;
             }
         };
     }
@@ -87,6 +87,7 @@ public final class QueueClientCommands {
         List<Reply> ids = queue.publisher().publish(publication).stream()
                 .<Reply>map(receipt -> Reply.Bulk.of(receipt.messageId()))
                 .toList();
+        queue.requestLimits();
         return target.namesGroup() ? new Reply.Array(ids) : ids.getFirst();
     }
 

@@ -22,13 +22,13 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.RestoreOperations;
 import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +91,7 @@ public final class QueueCommands {
     }
 
     /** Applies {@link RestoreOperations.PauseRestored}, and returns its result. */
-    public static boolean pauseRestored(HiddenKeyspace keys) {
+    public static boolean pauseRestored(MeteredKeyspace keys) {
         return new QueueState(keys, QueueOperations.EXTENSIONS)
                 .apply(new RestoreOperations.PauseRestored(), Optional.empty());
     }

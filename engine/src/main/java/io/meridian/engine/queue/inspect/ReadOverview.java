@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.inspect;
 
-import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.Totals;
 import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.usage.QueueUsage;
 import java.util.List;
 
 /** Reads a queue's counters. */
@@ -19,11 +18,9 @@ public record ReadOverview() implements QueueOperation.Read<ReadOverview.Overvie
 
     @Override
     public Overview run(QueueState queue) {
+        QueueUsage usage = queue.totals().usage();
         return new Overview(
                 queue.totals().current(),
-                queue.tables()
-                        .rows(QueueTables.DAYS, Key.ROOT)
-                        .map(row -> new Day(row.key().firstNumber(), row.value()))
-                        .toList());
+                usage.days().mapToObj(day -> new Day(day, usage.on(day))).toList());
     }
 }

@@ -2,7 +2,7 @@
 package io.meridian.engine.queue.model;
 
 /**
- * What happened on one day, in UTC.
+ * What happened in a queue on one day in UTC, or on several.
  *
  * @param published new messages, including callbacks, ticks and workflow steps
  * @param attempts requests that were started

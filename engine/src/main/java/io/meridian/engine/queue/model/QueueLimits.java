@@ -43,4 +43,22 @@ public record QueueLimits(
             32 << 20,
             TimeUnit.DAYS.toMillis(7),
             TimeUnit.DAYS.toMillis(7));
+
+    public QueueLimits withMessagesPerDay(long messages) {
+        return new QueueLimits(
+                messageBytes,
+                delayMillis,
+                timeoutMillis,
+                retries,
+                parallelism,
+                hostParallelism,
+                schedules,
+                queues,
+                urlGroups,
+                endpoints,
+                messages,
+                logBytes,
+                logMillis,
+                deadLetterMillis);
+    }
 }

@@ -22,9 +22,11 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.SigningKeyOperations;
+import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.engine.usage.QueueUsage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -148,6 +150,25 @@ class QueueBackupTest {
         assertThat(queue.stageOf(sent)).isEqualTo(Progress.Stage.READY);
         resume();
         assertThat(bodies(queue.claim())).containsExactlyInAnyOrder("sent", "w".repeat(10_000));
+    }
+
+    @Test
+    void aRestoreKeepsTheCountsAndReportsTheRestoredBacklog() throws IOException {
+        byte[] empty = write(true);
+        queue.publish(spec("a"));
+        byte[] backup = write(true);
+        queue.publish(spec("bc"));
+        DailyCounts counts = new DailyCounts(2, 0, 0, 0, 0, 3);
+
+        restore(backup);
+        queue.publish(spec(""));
+        counts = counts.plus(new DailyCounts(1, 0, 0, 0, 0, 0));
+
+        assertThat(queue.state().totals().today()).isEqualTo(counts);
+        assertThat(queue.usage().status()).isEqualTo(new QueueUsage.Status(2, 0, QueueUsage.Pause.RESTORED));
+        restore(empty);
+        assertThat(queue.state().totals().today()).isEqualTo(counts);
+        assertThat(queue.usage().status()).isEqualTo(QueueUsage.Status.EMPTY);
     }
 
     @Test

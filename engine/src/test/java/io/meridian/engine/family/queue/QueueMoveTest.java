@@ -4,6 +4,7 @@ package io.meridian.engine.family.queue;
 import static io.meridian.engine.family.queue.TestQueue.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
@@ -19,6 +20,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.model.SigningKeys;
+import io.meridian.engine.usage.QueueUsage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -84,9 +86,21 @@ class QueueMoveTest {
             return rows;
         }
 
+        Bytes usage() {
+            QueueUsage usage = queue.state().totals().usage();
+            assertThat(usage.days()).isNotEmpty();
+            ByteWriter out = new ByteWriter(64);
+            usage.writeTo(out);
+            return out.toBytes();
+        }
+
         void assertServesNoQueue() {
             assertThat(queue.nextAlarm()).isEqualTo(Alarms.NEVER);
             assertThatThrownBy(queue::state).hasMessage(Errors.KEYS_MOVING.line());
+            queue.redis
+                    .state()
+                    .view(0, 0, 0, 0)
+                    .forEachQueue((_, database) -> fail("reports the queue of " + database));
             assertThatThrownBy(() -> queue.sync(1, 1)).hasMessage(Errors.KEYS_MOVING.line());
             assertThatThrownBy(() -> queue.publish(spec("a"))).hasMessage(Errors.KEYS_MOVING.line());
         }
@@ -129,6 +143,7 @@ class QueueMoveTest {
         work(source, 30);
         List<HiddenKeyspace.Entry> rows = source.rows();
         long alarm = source.queue.nextAlarm();
+        Bytes usage = source.usage();
         target.assertServesNoQueue();
 
         source.step(Step.LEAVE, to);
@@ -139,9 +154,18 @@ class QueueMoveTest {
         outbound.close();
 
         assertThat(target.rows()).isNotEmpty().isEqualTo(rows);
+        assertThat(target.usage()).isEqualTo(usage);
         assertThat(target.queue.nextAlarm()).isEqualTo(alarm).isNotEqualTo(Alarms.NEVER);
         assertThat(target.hiddenBytes()).isEqualTo(source.hiddenBytes());
         source.adopt(to);
+        assertThat(source.queue
+                        .redis
+                        .state()
+                        .view(0, 0, 0, 0)
+                        .usageOf(0, 0, Long.MAX_VALUE)
+                        .queue()
+                        .isEmpty())
+                .isTrue();
         assertThat(source.hiddenBytes()).isZero();
         source.assertServesNoQueue();
         work(target, 30);

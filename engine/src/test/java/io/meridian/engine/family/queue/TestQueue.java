@@ -17,6 +17,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.testing.RedisCli;
+import io.meridian.engine.usage.QueueUsage;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,14 @@ public final class TestQueue {
 
     public QueueState state() {
         return QueueCommands.stateOf(redis.state().view(0, 0, redis.nowMillis(), 0));
+    }
+
+    /** The usage as billing reads it. */
+    public QueueUsage usage() {
+        return redis.state()
+                .view(0, 0, redis.nowMillis(), 0)
+                .usageOf(0, 0, Long.MAX_VALUE)
+                .queue();
     }
 
     /** When the dispatcher would next be called; {@link Alarms#NEVER} if there is no work. */

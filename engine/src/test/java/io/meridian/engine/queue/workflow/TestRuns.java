@@ -7,9 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.family.queue.WorkflowBatches;
 import io.meridian.engine.ordered.Alarms;
-import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Header;
@@ -163,7 +161,7 @@ final class TestRuns {
                 .toList();
     }
 
-    /** Lets all retention periods pass, and checks that only the totals and the daily counts remain. */
+    /** Lets all retention periods pass, and checks that only the totals remain. */
     void assertExpiresCompletely() {
         assertThat(drain()).isEmpty();
         for (int alarms = 0; queue.nextAlarm() != Alarms.NEVER; alarms++) {
@@ -171,7 +169,7 @@ final class TestRuns {
             queue.redis.nowIs(queue.nextAlarm());
             assertThat(drain()).isEmpty();
         }
-        long days = queue.state().tables().rows(QueueTables.DAYS, Key.ROOT).count();
-        assertThat(queue.redis.state().size(0)).isEqualTo(1 + days);
+
+        assertThat(queue.redis.state().size(0)).isEqualTo(1);
     }
 }
