@@ -32,7 +32,7 @@ public final class DeadLetterEndpoints {
     private static final Set<String> BULK_PARAMETERS = Filters.with(
             Selection.DEAD_LETTER_IDS, Selection.MESSAGE_IDS, "responseStatus", "count", "cursor", "order");
     private static final Set<String> LIST_PARAMETERS = Stream.concat(
-                    BULK_PARAMETERS.stream(), Stream.of(Selection.BODY_BYTES, "source"))
+                    BULK_PARAMETERS.stream(), Stream.of(Selection.BODY_BYTES, Selection.TRIM_BODY, "source"))
             .collect(Collectors.toUnmodifiableSet());
 
     private DeadLetterEndpoints() {}

@@ -15,6 +15,8 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.json.Redaction;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -95,6 +97,22 @@ final class MatchJson {
         alias(json, "callbackHeader", "callbackHeaders");
         alias(json, "failureCallbackHeader", "failureCallbackHeaders");
         return json;
+    }
+
+    /** A page's events, grouped by their messages. Other pages may have further events of the same messages. */
+    static ArrayNode eventsByMessage(Page page) {
+        ArrayNode messages = Json.array();
+        Map<String, ArrayNode> events = new HashMap<>();
+        for (Match match : page.matches()) {
+            events.computeIfAbsent(
+                            match.message().id(),
+                            id -> messages.addObject()
+                                    .put("messageId", id)
+                                    .put("url", match.stored().spec().target().url())
+                                    .putArray("events"))
+                    .add(event(match));
+        }
+        return messages;
     }
 
     private static void putAnswer(ObjectNode json, Answer answer, Event.State state) {

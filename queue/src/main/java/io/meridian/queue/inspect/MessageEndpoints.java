@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.inspect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
@@ -14,6 +15,8 @@ import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads, cancels and expedites messages, and lists the log. */
 public final class MessageEndpoints {
@@ -22,14 +25,20 @@ public final class MessageEndpoints {
             QueueEndpoint.delete("/v2/messages/{id}", MessageEndpoints::cancel),
             QueueEndpoint.delete("/v2/messages", MessageEndpoints::cancelMany),
             QueueEndpoint.post("/v2/messages/{id}/retry", MessageEndpoints::expedite),
-            QueueEndpoint.get("/v2/events", call -> listEvents(call, "events")),
-            QueueEndpoint.get("/v2/logs", call -> listEvents(call, "logs")),
+            QueueEndpoint.get("/v2/events", MessageEndpoints::listEvents),
+            QueueEndpoint.get("/v2/logs", MessageEndpoints::listLogs),
             QueueEndpoint.get("/v2/meridian/messages", MessageEndpoints::listUnfinished),
             QueueEndpoint.get("/v2/meridian/messages/{id}", MessageEndpoints::getWithProgress));
+
+    private static final String GROUP_BY = "groupBy";
+    private static final String MESSAGE_ID = "messageId";
 
     private static final Set<String> CANCEL_PARAMETERS = Filters.with(Selection.MESSAGE_IDS, "count");
     private static final Set<String> EVENT_PARAMETERS = Filters.with(
             Selection.MESSAGE_IDS, "state", "responseStatus", "count", "cursor", "order", Selection.BODY_BYTES);
+    private static final Set<String> LOG_PARAMETERS = Stream.concat(
+                    EVENT_PARAMETERS.stream(), Stream.of(GROUP_BY, Selection.TRIM_BODY))
+            .collect(Collectors.toUnmodifiableSet());
     private static final Set<String> LIST_PARAMETERS =
             Filters.with(Selection.MESSAGE_IDS, "stage", "count", "cursor", "order", Selection.BODY_BYTES);
 
@@ -76,9 +85,25 @@ public final class MessageEndpoints {
         return Json.ok(Json.object().put("messageId", call.run(new ExpediteMessage(idOf(call)))));
     }
 
-    private static Response listEvents(QueueCall call, String field) {
+    private static Response listEvents(QueueCall call) {
         Page page = new Selection(Parameters.of(call.request(), EVENT_PARAMETERS), Listing.EVENTS).readPage(call);
-        return Json.ok(MatchJson.page(field, page, MatchJson::event));
+        return Json.ok(MatchJson.page("events", page, MatchJson::event));
+    }
+
+    /** Upstash's MCP server reads the events by message, and does not ask for that when it names a message. */
+    private static Response listLogs(QueueCall call) {
+        Parameters parameters = Parameters.of(call.request(), LOG_PARAMETERS);
+        if (!parameters.one(GROUP_BY).orElse(MESSAGE_ID).equals(MESSAGE_ID)) {
+            throw QueueError.INVALID.because(GROUP_BY + " must be " + MESSAGE_ID);
+        }
+        Page page = new Selection(parameters, Listing.EVENTS).readPage(call);
+        ObjectNode json = parameters.has(GROUP_BY)
+                ? MatchJson.withCursor(Json.object(), page.rest())
+                : MatchJson.page("logs", page, MatchJson::event);
+        if (parameters.has(GROUP_BY) || parameters.has(MESSAGE_ID)) {
+            json.set("messages", MatchJson.eventsByMessage(page));
+        }
+        return Json.ok(json);
     }
 
     private static Response listUnfinished(QueueCall call) {

@@ -16,6 +16,9 @@ record Selection(Parameters parameters, Listing listing) {
     /** Shortens the bodies in a response. QStash has no such parameter. */
     static final String BODY_BYTES = "maxBodyBytes";
 
+    /** Another name of {@link #BODY_BYTES}, which Upstash's MCP server sends. */
+    static final String TRIM_BODY = "trimBody";
+
     static final int DEFAULT_COUNT = 100;
 
     /** Ids override the other conditions, as in QStash, but those must still be valid. */
@@ -67,6 +70,10 @@ record Selection(Parameters parameters, Listing listing) {
     }
 
     static int bodyBytesMax(Parameters parameters) {
-        return (int) Math.min(parameters.number(BODY_BYTES).orElse(Long.MAX_VALUE), Integer.MAX_VALUE);
+        return (int) Math.min(
+                parameters
+                        .number(parameters.has(BODY_BYTES) ? BODY_BYTES : TRIM_BODY)
+                        .orElse(Long.MAX_VALUE),
+                Integer.MAX_VALUE);
     }
 }

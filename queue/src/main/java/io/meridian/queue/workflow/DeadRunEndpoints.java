@@ -33,6 +33,8 @@ final class DeadRunEndpoints {
             QueueEndpoint.get(DLQ + "/{id}", DeadRunEndpoints::read),
             QueueEndpoint.delete(DLQ, DeadRunEndpoints::delete),
             QueueEndpoint.delete(DLQ + "/{id}", DeadRunEndpoints::deleteOne),
+            // The spelling of Upstash's MCP server.
+            QueueEndpoint.delete(DLQ + "/delete/{id}", DeadRunEndpoints::deleteOne),
             QueueEndpoint.post(DLQ + "/resume", call -> revive(call, true)),
             QueueEndpoint.post(DLQ + "/restart", call -> revive(call, false)),
             QueueEndpoint.post(DLQ + "/resume/{id}", call -> reviveOne(call, true)),
@@ -53,7 +55,8 @@ final class DeadRunEndpoints {
     }
 
     private static Parameters parametersOf(QueueCall call, String more) {
-        return RunSearch.parametersOf(call, "responseStatus", "failureFunctionState", "cursor", "order", more);
+        return RunSearch.parametersOf(
+                call, "responseStatus", "failureFunctionState", "cursor", "order", RunSearch.TRIM_BODY, more);
     }
 
     private static Optional<RunQueries.Cursor> search(

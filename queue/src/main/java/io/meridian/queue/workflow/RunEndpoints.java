@@ -136,8 +136,8 @@ final class RunEndpoints {
 
     /** With {@code steps=false} it leaves out the steps and the results, which makes a list of many runs cheap. */
     private static Response log(QueueCall call) {
-        Parameters parameters =
-                RunSearch.parametersOf(call, "groupBy", "state", "messageId", "cursor", "order", "steps");
+        Parameters parameters = RunSearch.parametersOf(
+                call, "groupBy", "state", "messageId", "cursor", "order", "steps", RunSearch.TRIM_BODY);
         if (!parameters.one("groupBy").orElse("workflowRunId").equals("workflowRunId")) {
             throw QueueError.INVALID.because("the parameter 'groupBy' must be workflowRunId");
         }

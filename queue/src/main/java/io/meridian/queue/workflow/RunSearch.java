@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 
 /** Reads the parameters that select runs, and collects the slices of the engine's queries. */
 final class RunSearch {
+    /** Upstash's MCP server sends this parameter with every list. It has no effect on runs. */
+    static final String TRIM_BODY = "trimBody";
+
     private static final Set<String> FILTERS = Set.of(
             "workflowRunId",
             "workflowUrl",
