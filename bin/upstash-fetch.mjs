@@ -5,9 +5,11 @@
 //   MERIDIAN_API_URL=http://127.0.0.1:8000 NODE_OPTIONS=--import=$PWD/bin/upstash-fetch.mjs upstash redis list
 //
 // It replaces the global fetch. Requests for Upstash's API go to MERIDIAN_API_URL, and those for a database that this
-// API has described go to the database's REST URL. Every other request is refused, so that no key reaches Upstash.
+// API has described go to the database's REST URL. Those for QStash go to the queue whose token they carry. Every
+// other request is refused, so that no key reaches Upstash.
 
 const UPSTASH_API = "https://api.upstash.com";
+const QSTASH = /^https:\/\/qstash(-[a-z0-9-]+)?\.upstash\.io$/;
 
 const api = (process.env.MERIDIAN_API_URL ?? "").replace(/\/+$/, "");
 if (!/^https?:\/\//.test(api)) {
@@ -16,6 +18,13 @@ if (!/^https?:\/\//.test(api)) {
 
 /** The base URL for each origin that a client may ask for. */
 const targets = new Map([[UPSTASH_API, api]]);
+
+/**
+ * The base URL of each queue, by the Authorization header with one of its tokens.
+ *
+ * @type {Map<string, string>}
+ */
+const queues = new Map();
 
 const plainFetch = globalThis.fetch;
 
@@ -38,11 +47,30 @@ function learnDatabases(answer) {
   }
 }
 
+/**
+ * Remembers the URLs of the QStash users in an answer. The MCP server calls a host of its own choice instead.
+ *
+ * @param {unknown} answer
+ */
+function learnQueues(answer) {
+  for (const user of Array.isArray(answer) ? answer : [answer]) {
+    if (typeof user?.qstash_url === "string") {
+      for (const token of [user.token, user.read_only_token].filter(Boolean)) {
+        queues.set(`Bearer ${token}`, user.qstash_url);
+      }
+      const { origin } = new URL(user.qstash_url);
+      if (origin !== UPSTASH_API) {
+        targets.set(origin, user.qstash_url);
+      }
+    }
+  }
+}
+
 /** @type {typeof fetch} */
 const meridianFetch = async (input, init) => {
   const request = new Request(input, init);
   const { origin, pathname, search } = new URL(request.url);
-  const target = targets.get(origin);
+  const target = QSTASH.test(origin) ? queues.get(request.headers.get("authorization") ?? "") : targets.get(origin);
   if (target === undefined) {
     throw new TypeError(`upstash-fetch: ${origin} is not part of the Meridian cluster at ${api}`);
   }
@@ -54,7 +82,9 @@ const meridianFetch = async (input, init) => {
     redirect: "error",
   });
   if (origin === UPSTASH_API && response.ok && response.headers.get("content-type")?.startsWith("application/json")) {
-    learnDatabases(await response.clone().json());
+    const answer = await response.clone().json();
+    learnDatabases(answer);
+    learnQueues(answer);
   }
   return response;
 };

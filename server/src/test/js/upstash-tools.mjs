@@ -66,6 +66,14 @@ export async function startMcp(key = setting("KEY")) {
     throw new Error(`the MCP server has exited: ${log}`);
   }
 
+  async function textsOf(name, args) {
+    const result = await request("tools/call", { name, arguments: args });
+    if (result.isError) {
+      throw new Error(result.content[0].text);
+    }
+    return result.content.map((part) => part.text);
+  }
+
   await request("initialize", {
     protocolVersion: "2025-06-18",
     capabilities: {},
@@ -75,13 +83,9 @@ export async function startMcp(key = setting("KEY")) {
   return {
     tools: async () => (await request("tools/list", {})).tools.map((tool) => tool.name),
     /** Calls a tool below "redis_database_", and returns the first text of its result. */
-    async call(tool, args = {}) {
-      const result = await request("tools/call", { name: `redis_database_${tool}`, arguments: args });
-      if (result.isError) {
-        throw new Error(result.content[0].text);
-      }
-      return result.content[0].text;
-    },
+    call: async (tool, args = {}) => (await textsOf(`redis_database_${tool}`, args))[0],
+    /** Calls any tool, and returns all texts of its result. */
+    callTool: async (name, args = {}) => (await textsOf(name, args)).join("\n"),
     async close() {
       server.kill();
       await closed;

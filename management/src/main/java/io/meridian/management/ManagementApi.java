@@ -25,6 +25,8 @@ import io.meridian.management.redis.DatabaseOptions;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.management.redis.DatabaseViews;
 import io.meridian.management.redis.OptionEndpoints;
+import io.meridian.management.redis.QueueUserEndpoints;
+import io.meridian.management.redis.QueueUsers;
 import io.meridian.management.redis.SettingEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.region.RegionNames;
@@ -90,7 +92,10 @@ public final class ManagementApi {
                 node.locations(),
                 signingKeys);
         endpoints.addAll(new DatabaseEndpoints(lookup, changes, views, config.plans()).endpoints());
-        endpoints.addAll(new SettingEndpoints(changes, views, directory).endpoints());
+        SettingEndpoints settings = new SettingEndpoints(changes, views, directory);
+        endpoints.addAll(settings.endpoints());
+        QueueUsers queueUsers = new QueueUsers(databases, views, node.states(), options.regions());
+        endpoints.addAll(new QueueUserEndpoints(lookup, changes, settings, queueUsers, config.plans()).endpoints());
         endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
         endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());
         endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail).endpoints());

@@ -11,6 +11,9 @@ public record User(String name, AccessToken token, boolean isReadOnly, Optional<
     /** The user name that applies when a client gives a token without a name. */
     public static final String DEFAULT = "default";
 
+    /** The user of a created database that may read its queue, and nothing else. */
+    public static final String QUEUE_READER = "queue_ro";
+
     public User {
         if (!Names.isUserName(name)) {
             throw new IllegalArgumentException("'" + name + "' is not " + Names.USER_EXPECTED);

@@ -117,12 +117,24 @@ final class GatewayIT {
 
     @Test
     void aReadOnlyTokenReadsButNeitherChangesNorSeesKeys() {
-        QueueClient reader = queue.client().withToken(queue.tenant().readOnlyToken());
+        QueueClient reader = queue.client().withToken(queue.tenant().queueReaderToken());
         assertThat(reader.get(DLQ).ok().get("messages")).isEmpty();
         assertThat(reader.send("HEAD", DLQ, "").status()).isEqualTo(200);
         reader.get(KEYS).fails(403, "QUEUE.PUBLISH");
         reader.post(publishPath(), "x").fails(403, "may not change the queue");
         reader.delete(DLQ).fails(403, "may not change the queue");
+    }
+
+    @Test
+    void thePublicReadOnlyTokenReadsNoJobAndTheQueuesReadsNoKey() {
+        queue.client().withToken(queue.tenant().readOnlyToken()).get(DLQ).fails(403, "may not read the queue");
+        QueueClient reader = queue.client().withToken(queue.tenant().queueReaderToken());
+        reader.post("/", "[\"QUEUE.INFO\"]").ok();
+        for (String command :
+                List.of("'GET','k'", "'SCAN','0'", "'DBSIZE'", "'EVAL_RO','return 1','0'", "'SET','k','v'")) {
+            assertThat(reader.post("/", "[" + command.replace('\'', '"') + "]").body())
+                    .contains("NOPERM");
+        }
     }
 
     @Test
@@ -190,7 +202,7 @@ final class GatewayIT {
         String key = queue.client().post(KEYS + "/rotate", "").ok().get("next").asText();
         queue.client().delete(DLQ + "?url=http://127.0.0.1/private").ok();
         queue.client()
-                .withToken(queue.tenant().readOnlyToken())
+                .withToken(queue.tenant().queueReaderToken())
                 .post(publishPath(), "x")
                 .fails(403, "");
         queue.client().get(DLQ).ok();
@@ -202,7 +214,7 @@ final class GatewayIT {
                 .containsExactlyInAnyOrder(
                         "default POST /v2/keys/rotate done",
                         "default DELETE /v2/dlq done",
-                        "default_ro POST /v2/publish/{destination...} denied");
+                        "queue_ro POST /v2/publish/{destination...} denied");
         assertThat(auditLines().toString()).doesNotContain(key);
     }
 

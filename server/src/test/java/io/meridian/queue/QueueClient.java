@@ -27,7 +27,7 @@ public record QueueClient(String url, String token, String readOnlyToken) {
 
     public static QueueClient of(LocalCluster cluster, String node, Tenant tenant) {
         return new QueueClient(
-                cluster.restUrl(node), new QueueToken(tenant.uuid(), tenant.token()).text(), tenant.readOnlyToken());
+                cluster.restUrl(node), new QueueToken(tenant.uuid(), tenant.token()).text(), tenant.queueReaderToken());
     }
 
     public QueueClient withToken(String other) {

@@ -178,7 +178,8 @@ final class Creations {
                 .addUsers(UserRecord.newBuilder().setName(User.DEFAULT))
                 .addUsers(UserRecord.newBuilder()
                         .setName(DatabaseTokens.READ_ONLY_USER)
-                        .setReadOnly(true));
+                        .setReadOnly(true))
+                .addUsers(UserRecord.newBuilder().setName(User.QUEUE_READER).setReadOnly(true));
         DatabaseTokens issued = tokens.issue(record);
         ManagedDatabases.Issued fresh = new ManagedDatabases.Issued(record.build(), issued);
         return store.computeAfterSync(batch -> repetitionOf(batch, draft).orElseGet(() -> {

@@ -27,6 +27,11 @@ public record DatabaseTokens(Map<String, String> byUser) {
         return Optional.ofNullable(byUser.get(READ_ONLY_USER));
     }
 
+    /** Only a created database has this token. */
+    public Optional<String> queueReader() {
+        return Optional.ofNullable(byUser.get(User.QUEUE_READER));
+    }
+
     @Override
     public String toString() {
         return "DatabaseTokens" + new TreeSet<>(byUser.keySet());

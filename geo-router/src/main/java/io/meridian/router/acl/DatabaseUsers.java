@@ -49,8 +49,11 @@ final class DatabaseUsers {
             + " -cluster|getkeysinslot -cluster|countkeysinslot -publish -spublish -eval -evalsha -fcall"
             + " -script|load -script|flush +role"));
 
-    /** The read-only token of a created database is meant for web pages, and must not reveal any key's name. */
-    private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey"));
+    /** The read-only token of a created database is meant for web pages, and must reveal no key's name and no job. */
+    private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey -queue.info"));
+
+    /** QUEUE.INFO needs read access to all keys, but this user has no command that reads one. */
+    private static final AclUser QUEUE_READER = AclUser.NEW.with(rules("%R~* +ping +queue.info"));
 
     /**
      * The most that a read-only API key may run: a reader's commands, and those that only inspect. Its scripts need no
@@ -127,7 +130,7 @@ final class DatabaseUsers {
     /** The users in a database's configuration or record. */
     private NavigableMap<Bytes, AclUser> usersOf(Database database) {
         NavigableMap<Bytes, AclUser> users = new TreeMap<>();
-        AclUser reader = database.isCreated() ? PUBLIC_READER : READER;
+
         for (User user : database.users()) {
             users.put(
                     Bytes.of(user.name()),
@@ -137,13 +140,23 @@ final class DatabaseUsers {
                             false,
                             List.of(user.token().sha256()),
                             user.consistency().map(Consistency::text).orElse(""),
-                            (user.isReadOnly() ? reader : WRITER).selectors(),
+                            rulesOf(database, user).selectors(),
                             0));
         }
         if (isOpen) {
             users.putIfAbsent(AclUsers.DEFAULT, WRITER.with(rules("on nopass")));
         }
         return users;
+    }
+
+    private static AclUser rulesOf(Database database, User user) {
+        if (!user.isReadOnly()) {
+            return WRITER;
+        }
+        if (!database.isCreated()) {
+            return READER;
+        }
+        return user.name().equals(User.QUEUE_READER) ? QUEUE_READER : PUBLIC_READER;
     }
 
     int id() {

@@ -15,6 +15,7 @@ import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Decides as which of a database's users a caller acts: a database's token as its own, a read-only key as the read-only
@@ -32,6 +33,16 @@ public final class DataAccess {
 
     /** Opens a database by its UUID. It may block, and throws an HttpException to refuse. */
     public DataGrant open(ApiCall call, String id) {
+        return open(call, id, _ -> DatabaseTokens.READ_ONLY_USER);
+    }
+
+    /** Like {@link #open(ApiCall, String)}, but a read-only key acts as the user that may read the queue. */
+    DataGrant openQueue(ApiCall call, String id) {
+        return open(call, id, QueueUsers::readerOf);
+    }
+
+    /** @param usualReader names the user as which a read-only key acts, if the database has it */
+    private DataGrant open(ApiCall call, String id, Function<DatabaseRecord, String> usualReader) {
         Principal caller = call.principal();
         DatabaseRecord record = lookup.find(caller, id).orElseGet(() -> {
             call.refreshRecords();
@@ -40,7 +51,9 @@ public final class DataAccess {
         // A key is not a bearer token of the database, so a requirement to sign does not apply to it.
         ClientOrigin origin = ClientOrigin.at(call.request().peer().remote())
                 .withUnsigned(caller.token().isPresent());
-        Access access = caller.token().map(Principal.Token::access).orElseGet(() -> accessOf(call, record));
+        Access access = caller.token()
+                .map(Principal.Token::access)
+                .orElseGet(() -> accessOf(call, record, usualReader.apply(record)));
         if (origin.refusal(access.database(), access.definition().access()).isPresent()) {
             throw ApiErrors.forbidden("the database's allow-list does not include your address, "
                     + call.request().peer().remote().getHostString() + ": add it to 'allowed_ips'");
@@ -56,7 +69,7 @@ public final class DataAccess {
                 .isPresent();
     }
 
-    private Access accessOf(ApiCall call, DatabaseRecord record) {
+    private Access accessOf(ApiCall call, DatabaseRecord record, String usualReader) {
         Database database = credentials
                 .catalog()
                 .find(record.getId())
@@ -66,7 +79,7 @@ public final class DataAccess {
                 })
                 .orElseThrow(() -> ApiErrors.unavailable("this node does not serve the database"));
         String user = call.principal().isReadOnly()
-                ? userOf(database, true)
+                ? userOf(database, true, usualReader)
                         .orElseThrow(() ->
                                 ApiErrors.forbidden("the key is read-only, and the database has no read-only user"))
                 : standardUserOf(database);
@@ -83,14 +96,13 @@ public final class DataAccess {
                 .anonymous()
                 .filter(open -> open.id() == database.id())
                 .isPresent();
-        return userOf(database, false)
-                .or(() -> isOpen ? Optional.empty() : userOf(database, true))
+        return userOf(database, false, User.DEFAULT)
+                .or(() -> isOpen ? Optional.empty() : userOf(database, true, DatabaseTokens.READ_ONLY_USER))
                 .orElse(User.DEFAULT);
     }
 
     /** The user with the usual name, or else the first of this kind. */
-    private static Optional<String> userOf(Database database, boolean isReadOnly) {
-        String usual = isReadOnly ? DatabaseTokens.READ_ONLY_USER : User.DEFAULT;
+    private static Optional<String> userOf(Database database, boolean isReadOnly, String usual) {
         return database.users().stream()
                 .filter(user -> user.isReadOnly() == isReadOnly)
                 .map(User::name)

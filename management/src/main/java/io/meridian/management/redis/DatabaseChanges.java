@@ -152,12 +152,18 @@ public final class DatabaseChanges {
     }
 
     ManagedDatabases.Issued rotateTokens(ApiCall call, String id) {
+        return rotateTokens(call, id, _ -> {});
+    }
+
+    /** @param onIssue gets the new tokens before it is known whether they take effect */
+    ManagedDatabases.Issued rotateTokens(ApiCall call, String id, Consumer<ManagedDatabases.Issued> onIssue) {
         return databases.rotateTokens(lookup.requireManaged(call, id).getUuid(), (issued, batch) -> {
             DatabaseRecord record = issued.record();
             requireOwner(call, record);
             // The old tokens may no longer work, and a node without a token key cannot show these again.
             issued.tokens().standard().ifPresent(token -> call.unknownOutcomeField("rest_token", token));
             issued.tokens().readOnly().ifPresent(token -> call.unknownOutcomeField("read_only_rest_token", token));
+            onIssue.accept(issued);
             call.audit(batch, record.getOwner(), AuditAction.RESET_PASSWORD, record.getUuid(), record.getLabel());
         });
     }

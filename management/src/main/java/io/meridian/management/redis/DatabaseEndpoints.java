@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +177,7 @@ public final class DatabaseEndpoints {
                         .returnsOk(call -> call.revoke(() -> changes.delete(call, call.path("id")))),
                 Endpoint.named(
                                 "resetPassword",
-                                "Replaces both tokens, and disconnects their clients.",
+                                "Replaces all tokens, and disconnects their clients.",
                                 Permission.MANAGE_DATABASES)
                         .at(HttpMethod.POST, "/v2/redis/reset-password/{id}")
                         .returns(
@@ -184,7 +185,7 @@ public final class DatabaseEndpoints {
                                 call -> views.of(call, changes.rotateTokens(call, call.path("id")))));
     }
 
-    private static boolean showsSecrets(ApiCall call, boolean byDefault) {
+    static boolean showsSecrets(ApiCall call, boolean byDefault) {
         return switch (call.query("credentials").orElse(byDefault ? "show" : "hide")) {
             case "show" -> true;
             case "hide" -> false;
@@ -206,11 +207,15 @@ public final class DatabaseEndpoints {
                 .skip(call.count("offset", 0))
                 .limit(call.count("limit", matches.size()))
                 .toList();
-        // Ten thousand views would take 20 MB, so each is made when it is sent.
+        return lazyViews(page, record -> views.of(call, record, showsSecrets));
+    }
+
+    /** Ten thousand views would take 20 MB, so each is made when it is sent. */
+    static <V> List<V> lazyViews(List<DatabaseRecord> page, Function<DatabaseRecord, V> view) {
         return new AbstractList<>() {
             @Override
-            public RedisDatabase get(int index) {
-                return views.of(call, page.get(index), showsSecrets);
+            public V get(int index) {
+                return view.apply(page.get(index));
             }
 
             @Override

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.redis;
 
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
+import java.util.List;
 import java.util.Optional;
 
 /** What a node knows about databases beyond their records. Nothing here blocks, or wakes a database. */
@@ -21,4 +23,16 @@ public interface DatabaseStates {
 
     /** Whether costs are computed, and budgets therefore apply. */
     boolean hasPrices();
+
+    /** The limits of its queue. */
+    QueueLimits queueLimits(DatabaseRecord record);
+
+    /** The {@code UserID} in the tokens of its queue. */
+    String queueUserId(DatabaseRecord record);
+
+    /** Whether this node serves queues. */
+    boolean servesQueues();
+
+    /** The addresses and CIDR blocks from which deliveries come; empty if the operator has not named them. */
+    List<String> deliveryAddresses();
 }

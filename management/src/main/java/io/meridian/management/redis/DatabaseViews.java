@@ -85,7 +85,7 @@ public final class DatabaseViews {
                 .orElse(Secrets.HIDDEN);
     }
 
-    /** The tokens that have no field of their own; null if the caller may see none. */
+    /** The tokens that have no field here or in a {@link QueueUser}; null if the caller may see none. */
     private static @Nullable Map<String, String> furtherTokens(
             DatabaseRecord record, DatabaseTokens tokens, Principal caller) {
         if (tokens.byUser().isEmpty()) {
@@ -95,7 +95,8 @@ public final class DatabaseViews {
         for (User user : Database.of(record).users()) {
             String token = tokens.byUser().get(user.name());
             boolean hasField = user.name().equals(User.DEFAULT)
-                    || (user.name().equals(DatabaseTokens.READ_ONLY_USER) && user.isReadOnly());
+                    || (user.name().equals(DatabaseTokens.READ_ONLY_USER) && user.isReadOnly())
+                    || (user.name().equals(QueueUsers.readerOf(record)) && user.isReadOnly());
             boolean isVisible = user.isReadOnly() ? caller.seesReadOnlyTokens() : caller.seesStandardTokens();
             if (token != null && !hasField && isVisible) {
                 further.put(user.name(), token);
@@ -118,6 +119,13 @@ public final class DatabaseViews {
         Principal caller = call.principal();
         boolean isVisible = isReadOnly ? caller.seesReadOnlyTokens() : caller.seesStandardTokens();
         return isVisible ? secretsOf(record, user, tokens, !isReadOnly) : sentBy(call, user, isReadOnly);
+    }
+
+    /** A user's token, if the caller may see it. */
+    Optional<String> visibleToken(
+            ApiCall call, DatabaseRecord record, DatabaseTokens tokens, String user, boolean isReadOnly) {
+        return Optional.ofNullable(
+                visibleSecrets(call, record, tokens, user, isReadOnly).token());
     }
 
     private RedisDatabase of(ApiCall call, DatabaseRecord record, DatabaseTokens tokens, boolean showsSecrets) {

@@ -30,7 +30,7 @@ public record QueueEndpoints(DataAccess access, RestEndpoints.Frontend frontend)
     }
 
     private Takeover serve(ApiCall call) {
-        DataGrant grant = access.open(call, call.path("id"));
+        DataGrant grant = access.openQueue(call, call.path("id"));
         String path = "/" + call.request().rawPathParameter("path");
         if (!QueueGateway.serves(path)) {
             // The frontend would run any other path as a command.

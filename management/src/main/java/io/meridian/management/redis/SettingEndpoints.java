@@ -136,7 +136,7 @@ public final class SettingEndpoints {
                         .echo(Echoed.PROD_PACK, body.prodPackEnabled()));
     }
 
-    private void moveToTeam(ApiCall call, MoveToTeam body) {
+    void moveToTeam(ApiCall call, MoveToTeam body) {
         Principal caller = call.principal();
         if (!caller.role().managesMembers()) {
             throw ApiErrors.forbidden("only a team's owner and admins may move its databases");

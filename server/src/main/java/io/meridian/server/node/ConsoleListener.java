@@ -22,6 +22,7 @@ import io.meridian.management.redis.QueueEndpoints;
 import io.meridian.management.redis.RestEndpoints;
 import io.meridian.management.region.Addresses;
 import io.meridian.management.usage.BillingEndpoints;
+import io.meridian.management.usage.QueueStatisticsEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
 import io.meridian.metadata.HostPort;
 import io.meridian.rest.Admission;
@@ -120,6 +121,7 @@ final class ConsoleListener implements AutoCloseable {
         endpoints.addAll(diagnostics.all());
         UsageParts usage = serving.usage();
         endpoints.addAll(new StatisticsEndpoints(api.lookup(), usage.statistics(), usage.prices()).all());
+        endpoints.addAll(new QueueStatisticsEndpoints(api.lookup(), usage.reader(), usage.prices()).all());
         endpoints.addAll(new BillingEndpoints(
                         api.lookup(), usage.reader(), usage.statistics(), usage.statements(), usage.prices())
                 .all());

@@ -3,18 +3,21 @@ package io.meridian.server.node;
 
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.management.redis.DatabaseStates;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.server.config.NodeConfig;
+import java.util.List;
 import java.util.Optional;
 
 /** Tells the management API what this node knows about a database beyond its record. */
 record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups backups) implements DatabaseStates {
     @Override
     public LimitsRecord defaultLimits(DatabaseRecord record) {
-        return LimitsRecord.newBuilder()
+        LimitsRecord.Builder limits = LimitsRecord.newBuilder()
                 .setMemoryBytes(serving.maxMemory())
                 .setConnections(serving.maxClients())
                 .setRequestBytes(config.limits().requestBytes())
@@ -22,8 +25,13 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                 .setSleepAfterMillis(
                         DatabaseIds.isCreated(record.getId())
                                 ? config.catalog().sleepAfter().toMillis()
-                                : 0)
-                .build();
+                                : 0);
+        long messagesPerDay = config.queue()
+                .configured()
+                .getOrDefault(record.getName(), config.queue().standard())
+                .limits()
+                .messagesPerDay();
+        return (messagesPerDay == 0 ? limits : limits.setMessagesPerDay(messagesPerDay)).build();
     }
 
     @Override
@@ -59,5 +67,25 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
     @Override
     public boolean hasPrices() {
         return config.billing().prices().isPresent();
+    }
+
+    @Override
+    public QueueLimits queueLimits(DatabaseRecord record) {
+        return serving.queue().policies().of(Database.of(record)).limits();
+    }
+
+    @Override
+    public String queueUserId(DatabaseRecord record) {
+        return serving.queue().userIds().of(Database.of(record));
+    }
+
+    @Override
+    public boolean servesQueues() {
+        return config.queue().isEnabled();
+    }
+
+    @Override
+    public List<String> deliveryAddresses() {
+        return config.queue().sourceAddresses();
     }
 }

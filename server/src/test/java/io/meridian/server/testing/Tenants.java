@@ -22,12 +22,13 @@ public record Tenants(LocalCluster cluster) {
     public static final String TOKEN_KEY = "management:\n  token-key: a-key-for-tests-0123456789-0123456789";
 
     /** A created database with its tokens. */
-    public record Tenant(DatabaseRecord record, String token, String readOnlyToken) {
+    public record Tenant(DatabaseRecord record, String token, String readOnlyToken, String queueReaderToken) {
         public static Tenant of(ManagedDatabases.Issued issued) {
             return new Tenant(
                     issued.record(),
                     issued.tokens().standard().orElseThrow(),
-                    issued.tokens().readOnly().orElse(""));
+                    issued.tokens().readOnly().orElse(""),
+                    issued.tokens().queueReader().orElse(""));
         }
 
         public int id() {
