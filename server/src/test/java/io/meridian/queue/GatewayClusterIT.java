@@ -144,9 +144,11 @@ final class GatewayClusterIT {
     }
 
     @Test
-    void theSwitchClosesTheApi(@TempDir Path folder) throws Exception {
+    void theSwitchClosesTheApiAndTheCommands(@TempDir Path folder) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ONE_NODE.with("  enabled: false"), folder)) {
             publishDelayed(client(cluster, "us-1")).fails(501, "queue.enabled");
+            String line = "[\"QUEUE.PUBLISH\",\"http://127.0.0.1/\",\"job\",\"DELAY\",\"1d\"]";
+            client(cluster, "us-1").post("/", line).fails(400, "queue.enabled");
         }
     }
 

@@ -92,9 +92,12 @@ public final class ClientQuota {
 
     /**
      * Whether a command must wait for the time budget or the rate limit. Throws if a quota is exceeded: connections,
-     * size, daily commands, rate or time.
+     * size, daily commands, rate or time. A node whose queue is switched off has no quota for its commands.
      */
     public boolean mustWait(Spec command, Args line) {
+        if (command.family() == Family.QUEUE && !quotas.servesQueue()) {
+            throw new CommandException("ERR the queue is switched off: see 'queue.enabled'");
+        }
         DatabaseQuota limits = quota;
         if (limits != null && isOverTimeBudget(limits, command)) {
             return true;

@@ -18,6 +18,7 @@ public final class Quotas {
     private final Map<Integer, Long> earlierRefusals = new ConcurrentHashMap<>();
     // The commands per second of the databases that have used up their monthly budgets, active or not.
     private final Map<Integer, Integer> throttles = new ConcurrentHashMap<>();
+    private volatile boolean servesQueue = true;
     private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
     public Quotas(NodeContext context, Catalog catalog, TimeBudgets timeBudgets) {
@@ -57,6 +58,15 @@ public final class Quotas {
     public void throttle(int database, int commandsPerSecond) {
         throttles.compute(database, (_, _) -> commandsPerSecond == 0 ? null : commandsPerSecond);
         update(database);
+    }
+
+    /** Refuses the commands of the queue from now on, for a node that would never deliver their messages. */
+    public void disableQueue() {
+        servesQueue = false;
+    }
+
+    boolean servesQueue() {
+        return servesQueue;
     }
 
     /** Drops the quota of a database that is no longer active. */

@@ -10,6 +10,8 @@ import io.meridian.control.usage.Prices;
 import io.meridian.control.usage.TimeSeries;
 import io.meridian.control.usage.UsageTotals;
 import io.meridian.engine.database.UsageByDay.Amounts;
+import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.usage.QueueUsage;
 import io.meridian.http.Response;
 import io.meridian.metadata.Database;
 import io.meridian.router.stats.ActivityCounts;
@@ -53,6 +55,7 @@ final class TenantExposition {
         YearMonth month = Months.ofDay(statistics.today());
         page.addActivity(statistics.series());
         statistics.recorded().ifPresent(usage -> page.addUsage(usage, month));
+        statistics.recorded().ifPresent(usage -> page.addQueue(usage.in(month).queue(), usage.queueStatus()));
         prices.ifPresent(list -> statistics
                 .current()
                 .ifPresent(usage -> page.addCost(
@@ -133,6 +136,23 @@ final class TenantExposition {
                 "storage_byte_seconds",
                 "The size, integrated over the current month.",
                 totals.byteSeconds().doubleValue());
+    }
+
+    private void addQueue(DailyCounts counts, QueueUsage.Status status) {
+        counters(
+                "queue_messages",
+                "Messages in the current month, by what has happened to them.",
+                Map.of(
+                        labels.add("event", "published"), (double) counts.published(),
+                        labels.add("event", "delivered"), (double) counts.delivered(),
+                        labels.add("event", "failed"), (double) counts.failed(),
+                        labels.add("event", "canceled"), (double) counts.canceled()));
+        counters("queue_attempts", "Delivery attempts in the current month.", Map.of(labels, (double)
+                counts.attempts()));
+        counters("queue_bytes", "The bodies of the current month's messages.", Map.of(labels, (double) counts.bytes()));
+        gauge("queue_backlog", "Messages that wait, whether or not they are due.", (double) status.backlog());
+        gauge("queue_dead_letters", "Messages that have failed for good.", (double) status.deadLetters());
+        gauge("queue_paused", "1 while the queue delivers nothing.", status.pause() == QueueUsage.Pause.NONE ? 0 : 1);
     }
 
     private void addCost(Database database, BigDecimal cost) {

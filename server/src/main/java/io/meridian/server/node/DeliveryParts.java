@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class DeliveryParts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryParts.class);
 
-    private static final int REQUESTS_MAX = 4_096;
+    static final int REQUESTS_MAX = 4_096;
 
     /** The bodies of the requests may use up to 1/N of the heap. */
     private static final long BODIES_HEAP_DIVISOR = 16;

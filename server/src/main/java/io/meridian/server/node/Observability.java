@@ -5,6 +5,7 @@ import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
+import io.meridian.control.doctor.QueueStatuses;
 import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.TimeCheck;
@@ -47,6 +48,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
                 () -> TimeCheck.findings(
                         serving.router().quotas().timeBudgets(),
                         serving.router().catalog()));
+        doctor.check("queues", () -> QueueStatuses.findings(store, catalog));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));

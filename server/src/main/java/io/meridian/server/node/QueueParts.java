@@ -13,6 +13,7 @@ import io.meridian.queue.destination.DestinationRules;
 import io.meridian.queue.destination.NodePorts;
 import io.meridian.queue.destination.Resolver;
 import io.meridian.queue.gateway.QueueGateway;
+import io.meridian.queue.gateway.ResponseCounts;
 import io.meridian.rest.RestService;
 import io.meridian.router.Router;
 import io.meridian.server.config.NodeConfig;
@@ -35,6 +36,7 @@ public final class QueueParts implements AutoCloseable {
     /** Bounded, because all rules come from the configuration. */
     private final Map<List<String>, DestinationRules> parsedRules = new ConcurrentHashMap<>();
 
+    private final ResponseCounts responses = new ResponseCounts();
     private final ClusterPorts clusterPorts;
     private final QueuePolicies policies;
     private final UserIds userIds;
@@ -74,6 +76,9 @@ public final class QueueParts implements AutoCloseable {
                         },
                         (_, _) -> CompletableFuture.failedFuture(disabled()),
                         _ -> CompletableFuture.failedFuture(disabled()));
+        if (!settings.isEnabled()) {
+            router.quotas().disableQueue();
+        }
         this.deliveries = new DeliveryParts(config, heapBytes, store, router, policies, clusterPorts);
         deliveries.tick();
     }
@@ -84,8 +89,12 @@ public final class QueueParts implements AutoCloseable {
                 .refusalOf(url, clusterPorts);
     }
 
-    private static RestService serviceOf(QueueGateway gateway) {
-        return new RestService(QueueGateway::serves, gateway::callerOf, gateway::handle, QueueGateway::handleAnonymous);
+    private RestService serviceOf(QueueGateway gateway) {
+        return new RestService(
+                QueueGateway::serves,
+                gateway::callerOf,
+                (request, session) -> responses.counted(() -> gateway.handle(request, session)),
+                QueueGateway::handleAnonymous);
     }
 
     private static HttpException disabled() {
@@ -94,6 +103,10 @@ public final class QueueParts implements AutoCloseable {
 
     RestService restService() {
         return restService;
+    }
+
+    ResponseCounts responses() {
+        return responses;
     }
 
     public QueuePolicies policies() {

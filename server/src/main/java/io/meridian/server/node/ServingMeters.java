@@ -64,6 +64,7 @@ final class ServingMeters {
         measureStore(serving);
         measureSleep(serving.store().sleep());
         measureClients(serving);
+        new QueueMeters(meters, serving).register();
         measureCommands(serving.router().counters());
         meters.gauge(
                 "meridian.topology.version",
