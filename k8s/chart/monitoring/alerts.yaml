@@ -199,6 +199,42 @@ groups:
           summary: Clients of database {{ $labels.database }} on {{ $labels.instance }} are exceeding its quota.
           runbook_url: docs/runbooks.md#a-runaway-client
 
+  - name: meridian-queue
+    rules:
+      - alert: MeridianDeliveriesOverdue
+        expr: meridian_queue_overdue_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Messages on {{ $labels.instance }} have been due for more than a minute without being sent.
+          runbook_url: docs/runbooks.md#overdue-deliveries
+      - alert: MeridianDeliveryLimitReached
+        expr: meridian_queue_deliveries_in_flight / meridian_queue_deliveries_max > 0.7
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 70 % of the limit on deliveries in flight is in use on {{ $labels.instance }}.
+          runbook_url: docs/runbooks.md#overdue-deliveries
+      # One crash expires leases once, which does not last long enough to fire.
+      - alert: MeridianLeasesExpire
+        expr: >-
+          increase(meridian_queue_leases_expired_total[10m]) + increase(meridian_queue_leases_abandoned_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Leases of deliveries keep expiring on {{ $labels.instance }}, so messages are sent twice.
+          runbook_url: docs/runbooks.md#expiring-leases
+      - alert: MeridianQueuePausedAfterRestore
+        expr: >-
+          max by (cluster, group) (
+            meridian_queue_paused{cause="restore"} * on (job, instance) group_left (cluster) meridian_node
+          ) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A queue in group {{ $labels.group }} has been paused since a restore; the doctor names it.
+          runbook_url: docs/runbooks.md#paused-queues
+
   # These never fire without backups, because the metrics are absent then.
   - name: meridian-backups
     rules:

@@ -377,3 +377,66 @@ tests:
             exp_annotations:
               summary: The log archive of group us/0 has a gap; see the log of a.
               runbook_url: docs/runbooks.md#a-backup-that-is-late
+
+  - name: deliveries stay overdue, on b only briefly
+    input_series:
+      - {series: 'meridian_queue_overdue_seconds{instance="a"}', values: 61+60x10}
+      - {series: 'meridian_queue_overdue_seconds{instance="b"}', values: 90x2 0x8}
+    alert_rule_test:
+      - {alertname: MeridianDeliveriesOverdue, eval_time: 4m, exp_alerts: []}
+      - alertname: MeridianDeliveriesOverdue
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: Messages on a have been due for more than a minute without being sent.
+              runbook_url: docs/runbooks.md#overdue-deliveries
+
+  - name: deliveries in flight approach the limit
+    input_series:
+      - {series: 'meridian_queue_deliveries_in_flight{instance="a"}', values: 3072x15}
+      - {series: 'meridian_queue_deliveries_in_flight{instance="b"}', values: 2048x15}
+      - {series: 'meridian_queue_deliveries_max{instance="a"}', values: 4096x15}
+      - {series: 'meridian_queue_deliveries_max{instance="b"}', values: 4096x15}
+    alert_rule_test:
+      - {alertname: MeridianDeliveryLimitReached, eval_time: 9m, exp_alerts: []}
+      - alertname: MeridianDeliveryLimitReached
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: More than 70 % of the limit on deliveries in flight is in use on a.
+              runbook_url: docs/runbooks.md#overdue-deliveries
+
+  - name: leases expire repeatedly, on b only after one crash
+    input_series:
+      - {series: 'meridian_queue_leases_expired_total{instance="a"}', values: 0x30}
+      - {series: 'meridian_queue_leases_abandoned_total{instance="a"}', values: 0+1x30}
+      - {series: 'meridian_queue_leases_expired_total{instance="b"}', values: 0 500x30}
+      - {series: 'meridian_queue_leases_abandoned_total{instance="b"}', values: 0x30}
+    alert_rule_test:
+      - {alertname: MeridianLeasesExpire, eval_time: 14m, exp_alerts: []}
+      - alertname: MeridianLeasesExpire
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: Leases of deliveries keep expiring on a, so messages are sent twice.
+              runbook_url: docs/runbooks.md#expiring-leases
+
+  - name: a restore has paused a queue, and another group's owner has paused one
+    input_series:
+      - {series: 'meridian_node{instance="a", cluster="shop", region="us", node="a"}', values: 1x70}
+      - {series: 'meridian_node{instance="b", cluster="shop", region="us", node="b"}', values: 1x70}
+      - {series: 'meridian_queue_paused{instance="a", group="us/0", cause="restore"}', values: 1x70}
+      - {series: 'meridian_queue_paused{instance="b", group="us/0", cause="restore"}', values: 1x70}
+      - {series: 'meridian_queue_paused{instance="a", group="us/1", cause="request"}', values: 1x70}
+    alert_rule_test:
+      - {alertname: MeridianQueuePausedAfterRestore, eval_time: 59m, exp_alerts: []}
+      - alertname: MeridianQueuePausedAfterRestore
+        eval_time: 61m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, group: us/0}
+            exp_annotations:
+              summary: A queue in group us/0 has been paused since a restore; the doctor names it.
+              runbook_url: docs/runbooks.md#paused-queues
