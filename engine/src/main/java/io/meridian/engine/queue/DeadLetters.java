@@ -70,7 +70,7 @@ public final class DeadLetters {
         MessageSpec spec = publication.spec().withBody(failed.spec().body());
         long dueMillis = publication.dueMillis(queue.nowMillis());
         queue.publisher().checkQuotas(spec, dueMillis);
-        return queue.messages().add(spec, dueMillis);
+        return queue.messages().add(spec, dueMillis, publication.notBeforeMillis() == 0);
     }
 
     private boolean tryReserve(long bytes) {
@@ -98,6 +98,11 @@ public final class DeadLetters {
         stored = stored.with(stored.progress().withDeadMillis(0));
         queue.messages().save(stored);
         return stored;
+    }
+
+    /** When a message or a workflow run that failed at this time is removed. */
+    public long expiryOf(long failedMillis) {
+        return Math.max(failedMillis + queue.limits().deadLetterMillis(), queue.totals().lettersKeptUntilMillis);
     }
 
     Optional<DeadLetter> oldest() {

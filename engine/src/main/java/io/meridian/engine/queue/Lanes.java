@@ -122,7 +122,8 @@ public final class Lanes {
     }
 
     /** Stores a lane, with the turn and the alarm that follow from its state. */
-    public void save(Lane lane) {
+    public void save(Lane given) {
+        Lane lane = given.withWindowBegunBy(queue.nowMillis());
         FlowControl limits = lane.limits();
         int parallelism =
                 limits.parallelism() > 0 ? limits.parallelism() : queue.limits().hostParallelism();

@@ -168,6 +168,15 @@ final class Leases {
         return false;
     }
 
+    /** Shortens a lease that a clock which was ahead has renewed. */
+    void correct() {
+        long untilMillis = find().orElseThrow().untilMillis;
+        if (untilMillis > queue.nowMillis() + Sync.LEASE_MILLIS) {
+            queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), untilMillis, 0);
+            extend(Sync.LEASE_MILLIS);
+        }
+    }
+
     private void extend(long millis) {
         Lease longer = new Lease(find().orElseThrow().sequence, queue.nowMillis() + millis);
         tables.put(QueueTables.LEASES, Key.of(holder), longer);

@@ -12,9 +12,13 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Progress.Stage;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Moves messages from stage to stage. A method that takes a {@link StoredMessage} needs its current progress. */
 public final class Messages {
+    /** No retry is given a longer delay. */
+    private static final long RETRY_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
     private final QueueState queue;
     private final Tables tables;
 
@@ -44,14 +48,19 @@ public final class Messages {
                         && stored.progress().ticket() == claim.token());
     }
 
-    /** Stores a message for a URL, regardless of memory and of the quotas for messages. */
-    public Message add(MessageSpec spec, long notBeforeMillis) {
-        return add(spec, notBeforeMillis, 0);
+    /**
+     * Stores a message for a URL, regardless of memory and of the quotas for messages.
+     *
+     * @param isDelayed see {@link Message#isDelayed}
+     */
+    public Message add(MessageSpec spec, long notBeforeMillis, boolean isDelayed) {
+        return add(spec, notBeforeMillis, isDelayed, 0);
     }
 
-    Message add(MessageSpec spec, long notBeforeMillis, long parent) {
+    Message add(MessageSpec spec, long notBeforeMillis, boolean isDelayed, long parent) {
         long number = queue.nextNumber();
-        Message message = new Message(number, queue.nonceOf(number), queue.nowMillis(), notBeforeMillis, parent, spec);
+        Message message =
+                new Message(number, queue.nonceOf(number), queue.nowMillis(), notBeforeMillis, parent, spec, isDelayed);
         tables.put(QueueTables.MESSAGES, Key.of(number), message);
         queue.totals().unfinished++;
         queue.totals().count(new DailyCounts(1, 0, 0, 0, 0, spec.body().length()));
@@ -72,14 +81,46 @@ public final class Messages {
     }
 
     /** Lets a message that is in no line wait for its time, or else for its lane. */
-    void schedule(StoredMessage stored) {
-        long dueMillis = stored.progress().dueMillis();
+    void schedule(StoredMessage given) {
+        long dueMillis = correctedDueOf(given);
+        StoredMessage stored = given.with(given.progress().withDue(dueMillis));
         if (dueMillis > queue.nowMillis()) {
             queue.timers().move(alarmOf(stored), 0, dueMillis);
             save(stored.with(stored.progress().at(Stage.DELAYED)));
         } else {
             save(stored.with(stored.progress().at(Stage.READY, queue.lanes().append(stored.message()), 0)));
         }
+    }
+
+    /** Restarts the wait of a delayed message if a clock that was ahead has begun it. */
+    void correctWait(long number) {
+        StoredMessage stored = get(number);
+        if (correctedDueOf(stored) != stored.progress().dueMillis()) {
+            queue.timers().move(alarmOf(stored), stored.progress().dueMillis(), 0);
+            schedule(stored);
+        }
+    }
+
+    /** When a message is due, given that no wait can have begun in the future. A fixed time stays. */
+    private long correctedDueOf(StoredMessage stored) {
+        Message message = stored.message();
+        Progress progress = stored.progress();
+        long dueMillis = progress.dueMillis();
+        long nowMillis = queue.nowMillis();
+        if (dueMillis <= nowMillis) {
+            return dueMillis;
+        }
+        if (progress.retried() == 0 && dueMillis <= message.notBeforeMillis()) {
+            long delayMillis = message.notBeforeMillis() - message.createdMillis();
+            boolean restarts = message.createdMillis() > nowMillis && (message.isDelayed() || delayMillis <= 0);
+            return restarts ? Math.min(dueMillis, nowMillis + delayMillis) : dueMillis;
+        }
+        // A retry's wait began with the last event, unless a full database has logged none.
+        long beganMillis = tables.get(
+                        QueueTables.EVENTS, Key.of(progress.history().lastEvent()))
+                .millis();
+        boolean restarts = beganMillis > nowMillis && beganMillis <= dueMillis;
+        return nowMillis + Math.min(dueMillis - (restarts ? beganMillis : nowMillis), RETRY_MILLIS_MAX);
     }
 
     static Timers.Alarm alarmOf(StoredMessage stored) {

@@ -29,7 +29,7 @@ public final class Publisher {
     private final QueueState queue;
 
     /** The first message with a deduplication id. */
-    record Seen(String messageId, long untilMillis) {}
+    record Seen(String messageId, long sinceMillis, long untilMillis) {}
 
     Publisher(QueueState queue) {
         this.queue = queue;
@@ -87,20 +87,35 @@ public final class Publisher {
         }
         long dueMillis = publication.dueMillis(queue.nowMillis());
         checkQuotas(publication.spec(), dueMillis);
-        String messageId = queue.messages().add(publication.spec(), dueMillis).id();
+        String messageId = queue.messages()
+                .add(publication.spec(), dueMillis, publication.notBeforeMillis() == 0)
+                .id();
         if (!id.isEmpty()) {
-            Seen first = new Seen(
+            beginWindow(
+                    id,
+                    seen,
                     messageId,
-                    queue.nowMillis()
-                            + publication.deduplication().orElseThrow().windowMillis());
-            queue.tables().put(QueueTables.SEEN, Key.of(id), first);
-            queue.timers()
-                    .move(
-                            Timers.Alarm.of(Timers.Kind.DEDUPLICATION, id),
-                            seen.map(Publisher::expiryOf).orElse(0L),
-                            expiryOf(first));
+                    publication.deduplication().orElseThrow().windowMillis());
         }
         return new Receipt(messageId, endpointUrl, false);
+    }
+
+    private void beginWindow(String id, Optional<Seen> old, String messageId, long windowMillis) {
+        Seen first = new Seen(messageId, queue.nowMillis(), queue.nowMillis() + windowMillis);
+        queue.tables().put(QueueTables.SEEN, Key.of(id), first);
+        queue.timers()
+                .move(
+                        Timers.Alarm.of(Timers.Kind.DEDUPLICATION, id),
+                        old.map(Publisher::expiryOf).orElse(0L),
+                        expiryOf(first));
+    }
+
+    /** Restarts a deduplication window that a clock which was ahead has begun. */
+    void correctWindow(String id) {
+        Seen seen = queue.tables().get(QueueTables.SEEN, Key.of(id));
+        if (seen.sinceMillis > queue.nowMillis()) {
+            beginWindow(id, Optional.of(seen), seen.messageId, seen.untilMillis - seen.sinceMillis);
+        }
     }
 
     private static long expiryOf(Seen seen) {

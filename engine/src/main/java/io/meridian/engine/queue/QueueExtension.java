@@ -31,6 +31,9 @@ public interface QueueExtension {
     /** Handles an alarm if its kind is this feature's. The alarm has been removed. */
     default void onAlarm(QueueState queue, Timers.Alarm alarm) {}
 
+    /** Brings a future alarm of this feature forward if a wrong clock has set it; see {@link ClockJumps}. */
+    default void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {}
+
     /** May correct the dispatcher's verdict on an attempt, and records what it needs of it. */
     default Attempt review(QueueState queue, StoredMessage message, Attempt attempt) {
         return attempt;

@@ -49,6 +49,7 @@ public final class QueueState {
             // A stored copy of the database's own quota would outlast a change of its plan.
             limits.ifPresent(
                     given -> totals.limits = keys.ownMessagesPerDay() > 0 ? given.withMessagesPerDay(0) : given);
+            new ClockJumps(this).detect();
             R result = operation.run(this);
             boolean isClaimable = lanes().hasClaimable();
             if (isClaimable != totals.isClaimable) {

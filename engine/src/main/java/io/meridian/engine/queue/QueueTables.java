@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.queue.model.Claim;
@@ -67,6 +68,9 @@ public final class QueueTables {
 
     /** By name. */
     public static final Table<UrlGroup> URL_GROUPS = Table.of(16, UrlGroup.class);
+
+    /** While {@link ClockJumps} visits the alarms, one row: the key from which it goes on. */
+    static final Table<Bytes> CORRECTION = Table.of(18, Bytes.class);
 
     private QueueTables() {}
 }

@@ -78,8 +78,8 @@ public final class Retention {
     private long nextLetterExpiryMillis() {
         return queue.totals().deadLetters == 0 || queue.totals().isPaused
                 ? Alarms.NEVER
-                : queue.deadLetters().oldest().orElseThrow().millis()
-                        + queue.limits().deadLetterMillis();
+                : queue.deadLetters()
+                        .expiryOf(queue.deadLetters().oldest().orElseThrow().millis());
     }
 
     private Tables.Row<Retired> oldestRetired() {

@@ -103,6 +103,7 @@ final class Settlement {
         messages.add(
                 Reports.messageFor(callback.get(), source.spec(), report),
                 queue.nowMillis() + callback.get().delayMillis(),
+                true,
                 holdsPlace ? source.message().number() : 0);
         return holdsPlace ? source.with(source.progress().plusCallbacks(1)) : source;
     }

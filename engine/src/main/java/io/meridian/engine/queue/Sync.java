@@ -94,6 +94,7 @@ public record Sync(
                 case FIFO_DELETION -> queue.fifoQueues().cancelLine(alarm, 1);
                 case DEDUPLICATION -> queue.publisher().expire(alarm.name());
                 case LIMITS -> {} // Every write of the dispatcher stores them.
+                case CLOCK_CORRECTION -> new ClockJumps(queue).continueCorrection();
                 case RETENTION -> queue.totals().retentionAlarmMillis = 0;
                 default -> queue.extensions().forEach(extension -> extension.onAlarm(queue, alarm));
             }

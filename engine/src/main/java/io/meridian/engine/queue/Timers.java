@@ -25,7 +25,8 @@ public final class Timers {
         WORKFLOW_EXPIRY,
         FIFO_DELETION,
         /** Only brings the leader's limits to the database. */
-        LIMITS
+        LIMITS,
+        CLOCK_CORRECTION
     }
 
     /** Identifies what is due, by a number or a name. */

@@ -28,7 +28,8 @@ public final class Totals {
     boolean isClaimable;
     boolean isPaused;
     QueueLimits limits;
-    private long numberedMillis;
+    long changedMillis;
+    long lettersKeptUntilMillis;
     private long timeOrderedFrom;
 
     /**
@@ -38,8 +39,9 @@ public final class Totals {
      * @param unfinished includes the active messages
      * @param logBytes the size of the messages that are kept only for the log
      * @param isClaimable whether a message can be sent now
-     * @param numberedMillis when the last number was drawn
+     * @param changedMillis when the queue last changed
      * @param timeOrderedFrom the first number since the clock last stepped back; from it on, numbers rise with time
+     * @param lettersKeptUntilMillis no dead letter expires before it; see {@link ClockJumps}
      */
     public record Stored(
             long lastNumber,
@@ -51,8 +53,9 @@ public final class Totals {
             boolean isClaimable,
             boolean isPaused,
             QueueLimits limits,
-            long numberedMillis,
-            long timeOrderedFrom) {}
+            long changedMillis,
+            long timeOrderedFrom,
+            long lettersKeptUntilMillis) {}
 
     Totals(Tables tables, long nowMillis, QueueUsage usage) {
         this.usage = usage;
@@ -61,7 +64,7 @@ public final class Totals {
         this.nowMillis = nowMillis;
         this.day = TimeUnit.MILLISECONDS.toDays(nowMillis);
         this.before = tables.find(QueueTables.TOTALS, Key.ROOT)
-                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL, 0, 0));
+                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL, 0, 0, 0));
         this.lastNumber = before.lastNumber;
         this.unfinished = before.unfinished;
         this.active = before.active;
@@ -71,8 +74,9 @@ public final class Totals {
         this.isClaimable = before.isClaimable;
         this.isPaused = before.isPaused;
         this.limits = before.limits;
-        this.numberedMillis = before.numberedMillis;
+        this.changedMillis = before.changedMillis;
         this.timeOrderedFrom = before.timeOrderedFrom;
+        this.lettersKeptUntilMillis = before.lettersKeptUntilMillis;
     }
 
     public Stored current() {
@@ -86,8 +90,9 @@ public final class Totals {
                 isClaimable,
                 isPaused,
                 limits,
-                numberedMillis,
-                timeOrderedFrom);
+                changedMillis,
+                timeOrderedFrom,
+                lettersKeptUntilMillis);
     }
 
     /** Pauses or resumes all deliveries. */
@@ -116,9 +121,9 @@ public final class Totals {
     }
 
     void save() {
-        if (lastNumber != before.lastNumber) {
-            timeOrderedFrom = nowMillis < numberedMillis ? before.lastNumber + 1 : timeOrderedFrom;
-            numberedMillis = nowMillis;
+        if (lastNumber > 0 && (tables.hasChanges() || !current().equals(before))) {
+            timeOrderedFrom = nowMillis < changedMillis ? before.lastNumber + 1 : timeOrderedFrom;
+            changedMillis = nowMillis;
         }
         Stored now = current();
         if (!now.equals(before)) {

@@ -7,6 +7,7 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.queue.ClockJumps;
 import io.meridian.engine.queue.Sync;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It reads the alarms when one has become earlier, when the leader has changed, and when the earliest is due. It
  * sets a timer only for the next few seconds, so that a jump of the clock delays nothing for longer than a tick.
+ *
+ * <p>Once the group's clock has been set back, it reports every database that has an alarm, because a wrong clock may
+ * have set that; see {@link ClockJumps}. It does not know what other processes have done, so it does that again after
+ * a restart.
  */
 final class AlarmWatch {
     /** How far ahead timers are set and sleeping databases are woken. It must exceed the time between two ticks. */
@@ -31,6 +36,12 @@ final class AlarmWatch {
 
     /** Longer than another node takes to find a new leader and to report to it. */
     private static final long GRACE_MILLIS = 4_000;
+
+    /** How often distant alarms are read, to notice that the clock has been set back. */
+    private static final int TICKS_PER_CLOCK_CHECK = 10;
+
+    /** A database ignores a report while it has a write in flight, which may be from before the correction. */
+    private static final int REPORTS_PER_CORRECTION = 2;
 
     private final Replica replica;
     private final DispatchLoop loop;
@@ -43,6 +54,13 @@ final class AlarmWatch {
 
     private volatile boolean looksAhead;
     private volatile long leaderChangeNanos = System.nanoTime();
+
+    /** Used only by {@link #tick}. */
+    private long ticks;
+
+    // Used by one scan at a time.
+    private long seenAheadMillis;
+    private int correctionReports;
 
     private @Nullable Future<?> timer;
     private boolean isReading;
@@ -89,9 +107,10 @@ final class AlarmWatch {
         }
     }
 
-    /** Call it about once a second, on any thread. It costs nothing while no alarm is near. */
+    /** Call it about once a second, on any thread. It costs nothing while there is no alarm. */
     void tick(long nowMillis) {
-        if (earliestMillis - HORIZON_MILLIS <= nowMillis) {
+        boolean checksClock = ++ticks % TICKS_PER_CLOCK_CHECK == 0 && earliestMillis != Alarms.NEVER;
+        if (checksClock || earliestMillis - HORIZON_MILLIS <= nowMillis) {
             looksAhead = true;
             refresh();
         }
@@ -127,19 +146,31 @@ final class AlarmWatch {
     private Scan scanOf(KeyspaceView keys) {
         long nowMillis = keys.nowMillis() - keys.aheadMillis();
         long untilMillis = looksAhead ? nowMillis + HORIZON_MILLIS : nowMillis;
+        boolean reportsAll = looksAhead && takeCorrectionReport(keys.aheadMillis());
         looksAhead = false;
         Alarms alarms = keys.alarms();
         List<Due> due = new ArrayList<>();
         List<Integer> sleepers = new ArrayList<>();
-        alarms.forEachDue(untilMillis, database -> {
+        alarms.forEachDue(reportsAll ? Alarms.NEVER - 1 : untilMillis, database -> {
             long millis = alarms.of(database);
-            if (millis <= nowMillis) {
-                due.add(new Due(database, millis));
+            if (millis <= nowMillis || reportsAll) {
+                due.add(new Due(database, Math.min(millis, nowMillis)));
             } else if (replica.sleepers().isAsleep(database)) {
                 sleepers.add(database);
             }
         });
         return new Scan(nowMillis, due, sleepers, alarms.earliest(database -> alarms.of(database) <= nowMillis));
+    }
+
+    /** Group time never goes back, so it gets further ahead of the agreed wall clock when that does. */
+    private boolean takeCorrectionReport(long aheadMillis) {
+        if (aheadMillis - seenAheadMillis >= ClockJumps.STEP_BACK_MILLIS_MIN) {
+            correctionReports = REPORTS_PER_CORRECTION;
+        }
+        seenAheadMillis = aheadMillis;
+        boolean isLeft = correctionReports > 0;
+        correctionReports -= isLeft ? 1 : 0;
+        return isLeft;
     }
 
     private void report(Scan scan) {

@@ -247,7 +247,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                 add(new SigningKeyOperations.InitSigningKeys(policy.initialKeys()));
             }
             if (hasTicks) {
-                add(Ticks.operationFor(ticks, node.nowMillis()));
+                add(Ticks.operationFor(ticks));
             }
             List<Attempt> report = requests.nextReport(Math.min(REPORT_BYTES, attemptBytesMax()), attemptBytesMax());
             this.sync = new Sync(

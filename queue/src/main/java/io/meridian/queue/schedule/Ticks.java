@@ -15,15 +15,16 @@ public final class Ticks {
      * The operation that fires these ticks. It may be repeated, or dropped: a tick that has not fired is handed out
      * again. The next tick lies in the future, so one message stands for all that were missed.
      */
-    public static FireTicks operationFor(List<DueTick> ticks, long nowMillis) {
-        return new FireTicks(
-                ticks.stream().map(tick -> withNext(tick, nowMillis)).toList());
+    public static FireTicks operationFor(List<DueTick> ticks) {
+        return new FireTicks(ticks.stream().map(Ticks::withNext).toList());
     }
 
-    private static FireTicks.Tick withNext(DueTick due, long nowMillis) {
+    private static FireTicks.Tick withNext(DueTick due) {
         try {
-            long nextMillis = Cron.parse(due.cron()).next(due.dueMillis(), nowMillis);
-            return new FireTicks.Tick(due.schedule(), due.revision(), due.dueMillis(), nextMillis, "");
+            long nextMillis =
+                    Cron.parse(due.cron()).next(Math.min(due.dueMillis(), due.handedMillis()), due.handedMillis());
+            return new FireTicks.Tick(
+                    due.schedule(), due.revision(), due.dueMillis(), due.handedMillis(), nextMillis, "");
         } catch (CommandException unknown) {
             // The node that accepted the expression may have newer time zone data.
             String reason =
@@ -32,6 +33,7 @@ public final class Ticks {
                     due.schedule(),
                     due.revision(),
                     due.dueMillis(),
+                    due.handedMillis(),
                     0,
                     "the leader cannot compute the next tick: " + reason);
         }

@@ -103,23 +103,21 @@ class CronTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"* * * * *", "@every 1m"})
-    void nextTickSkipsAnOutageAndIgnoresAClockThatIsBehind(String expression) {
+    void nextTickFollowsTheTimeAtWhichATickWasHandedOut(String expression) {
         long due = millisOf("2027-01-01T00:00Z");
-        List<DueTick> ticks = List.of(new DueTick("s", 1, expression, due));
+        List<DueTick> ticks = List.of(
+                new DueTick("late", 1, expression, due, due + 3_600_500),
+                new DueTick("early", 2, expression, due, due - 3_600_000));
 
-        assertThat(Ticks.operationFor(ticks, due + 3_600_500).ticks().getFirst().nextMillis())
-                .isEqualTo(due + 3_660_000);
-        assertThat(Ticks.operationFor(ticks, due - 3_600_000).ticks().getFirst().nextMillis())
-                .isEqualTo(due + 60_000);
+        assertThat(Ticks.operationFor(ticks).ticks())
+                .extracting(FireTicks.Tick::nextMillis)
+                .containsExactly(due + 3_660_000, due - 3_540_000);
     }
 
     @Test
     void zoneThatThisNodeDoesNotKnowAffectsOnlyItsOwnTick() {
-        List<FireTicks.Tick> ticks = Ticks.operationFor(
-                        List.of(
-                                new DueTick("a", 1, "CRON_TZ=Mars/Olympus @daily", 1),
-                                new DueTick("b", 2, "@hourly", 1)),
-                        1)
+        List<FireTicks.Tick> ticks = Ticks.operationFor(List.of(
+                        new DueTick("a", 1, "CRON_TZ=Mars/Olympus @daily", 1, 1), new DueTick("b", 2, "@hourly", 1, 1)))
                 .ticks();
 
         assertThat(ticks).extracting(FireTicks.Tick::nextMillis).containsExactly(0L, 3_600_000L);

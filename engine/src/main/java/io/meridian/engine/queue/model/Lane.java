@@ -55,6 +55,11 @@ public record Lane(
         return nowMillis < windowEndMillis() ? window : new Window(nowMillis, 0);
     }
 
+    /** Moves a window that a clock which was ahead has begun to the present. Its requests still count. */
+    public Lane withWindowBegunBy(long nowMillis) {
+        return window.startMillis > nowMillis ? with(new Window(nowMillis, window.count)) : this;
+    }
+
     public Lane plus(int moreWaiting, int moreActive) {
         return new Lane(name, limits, controls, window, waiting + moreWaiting, active + moreActive, turn, alarmMillis);
     }

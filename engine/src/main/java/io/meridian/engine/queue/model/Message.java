@@ -9,18 +9,30 @@ import java.util.HexFormat;
  * @param number unique in its database, and increasing
  * @param nonce makes the id unique across databases, and after a failover or a restore has reused the number
  * @param parent for a callback, the message that keeps its place in a FIFO queue until this one has finished
+ * @param isDelayed whether its time was given as a delay, and so is wrong if the clock was
  */
 public record Message(
-        long number, long nonce, long createdMillis, long notBeforeMillis, long parent, MessageSpec spec) {
+        long number,
+        long nonce,
+        long createdMillis,
+        long notBeforeMillis,
+        long parent,
+        MessageSpec spec,
+        boolean isDelayed) {
     private static final String PREFIX = "msg_";
     private static final int DIGITS = 16;
+
+    /** A message for a fixed time. */
+    public Message(long number, long nonce, long createdMillis, long notBeforeMillis, long parent, MessageSpec spec) {
+        this(number, nonce, createdMillis, notBeforeMillis, parent, spec, false);
+    }
 
     public String id() {
         return PREFIX + HexFormat.of().toHexDigits(nonce) + Long.toHexString(number);
     }
 
     public Message withSpec(MessageSpec other) {
-        return new Message(number, nonce, createdMillis, notBeforeMillis, parent, other);
+        return new Message(number, nonce, createdMillis, notBeforeMillis, parent, other, isDelayed);
     }
 
     /** The number in an id; 0 if the id is malformed. */

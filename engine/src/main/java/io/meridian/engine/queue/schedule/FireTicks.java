@@ -30,13 +30,17 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
     private static final long RETRY_MILLIS_MIN = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
 
+    /** After an outage or a jump of the clock, a tick's successor is wrong. Its alarm hands it out again. */
+    private static final long STALE_MILLIS = 60_000;
+
     /**
      * A {@link DueTick} with its successor.
      *
-     * @param nextMillis the first tick that is later than both this one and the current time
+     * @param nextMillis the first tick after {@link DueTick#handedMillis}
      * @param error why the dispatcher could not compute that
      */
-    public record Tick(String schedule, long revision, long dueMillis, long nextMillis, String error) {}
+    public record Tick(
+            String schedule, long revision, long dueMillis, long handedMillis, long nextMillis, String error) {}
 
     @Override
     public Integer run(QueueState queue) {
@@ -47,7 +51,8 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
             Schedule before = schedules.find(tick.schedule).orElse(null);
             if (before == null
                     || before.revision() != tick.revision
-                    || before.next().dueMillis() != tick.dueMillis) {
+                    || before.next().dueMillis() != tick.dueMillis
+                    || Math.abs(queue.nowMillis() - tick.handedMillis) > STALE_MILLIS) {
                 continue;
             }
             DailyCounts now = queue.totals().today();
@@ -62,8 +67,11 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
     }
 
     private static Schedule fire(QueueState queue, Schedule schedule, Tick tick) {
-        if (tick.nextMillis <= tick.dueMillis) {
+        if (tick.nextMillis == 0) {
             return postponed(queue, schedule, tick.error);
+        }
+        if (tick.handedMillis < tick.dueMillis) {
+            return schedule.with(Next.at(schedule.restartedAt(tick.nextMillis, queue.nowMillis())));
         }
         Schedule advanced = schedule.with(Next.at(tick.nextMillis));
         if (schedule.hasFired(tick.dueMillis, queue.nowMillis())) {
@@ -84,7 +92,7 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
 
     /** Keeps a tick for another try. The wait grows with the tick's lateness. */
     private static Schedule postponed(QueueState queue, Schedule schedule, String reason) {
-        long lateMillis = queue.nowMillis() - schedule.next().dueMillis();
+        long lateMillis = Math.abs(queue.nowMillis() - schedule.next().dueMillis());
         return schedule.withAlarm(queue.nowMillis() + Math.clamp(lateMillis, RETRY_MILLIS_MIN, RETRY_MILLIS_MAX))
                 .withError(reason);
     }

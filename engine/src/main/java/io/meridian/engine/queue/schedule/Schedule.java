@@ -52,9 +52,14 @@ public record Schedule(
         return next.dueMillis == 0;
     }
 
-    /** Whether a tick is no later than the last one. Only resuming or replacing can go back to such a tick. */
+    /** Whether a tick is no later than the last one. Only starting anew can go back to such a tick. */
     boolean hasFired(long tickMillis, long nowMillis) {
         return tickMillis <= last.dueMillis && last.dueMillis - nowMillis <= CORRECTION_MILLIS;
+    }
+
+    /** The coming tick if the schedule starts anew with this one. No tick is lost, put off or repeated. */
+    long restartedAt(long firstMillis, long nowMillis) {
+        return hasFired(firstMillis, nowMillis) ? next.dueMillis : Math.min(firstMillis, next.dueMillis);
     }
 
     Schedule with(Next other) {

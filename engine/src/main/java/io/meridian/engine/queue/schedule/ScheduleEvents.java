@@ -40,13 +40,26 @@ public final class ScheduleEvents implements QueueExtension {
         }
     }
 
+    /** The engine cannot tell whether a wrong clock has chosen the next tick, so the dispatcher computes it again. */
+    @Override
+    public void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {
+        if (alarm.equals(Schedules.RELEASE)) {
+            queue.timers().move(alarm, alarmMillis, queue.nowMillis());
+        } else if (alarm.kind() == Timers.Kind.SCHEDULE) {
+            Schedules schedules = new Schedules(queue);
+            Schedule schedule = schedules.require(alarm.name());
+            schedules.update(schedule, schedule.withAlarm(queue.nowMillis()));
+        }
+    }
+
     private static void handOut(QueueState queue, Schedule schedule) {
         queue.dueTicks()
                 .add(new DueTick(
                         schedule.id(),
                         schedule.revision(),
                         schedule.cron(),
-                        schedule.next().dueMillis()));
+                        schedule.next().dueMillis(),
+                        queue.nowMillis()));
         new Schedules(queue).update(schedule, schedule.withAlarm(queue.nowMillis() + FALLBACK_MILLIS));
     }
 

@@ -69,11 +69,7 @@ public final class ScheduleOperations {
 
         /** Applications put their schedules again at each start. That must neither lose a tick nor put it off. */
         private long firstAfter(Schedule old, long nowMillis) {
-            if (old.isPaused() || !old.cron().equals(cron)) {
-                return firstMillis;
-            }
-            long keptMillis = old.next().dueMillis();
-            return old.hasFired(firstMillis, nowMillis) ? keptMillis : Math.min(firstMillis, keptMillis);
+            return old.isPaused() || !old.cron().equals(cron) ? firstMillis : old.restartedAt(firstMillis, nowMillis);
         }
     }
 

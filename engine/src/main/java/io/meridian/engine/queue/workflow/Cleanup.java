@@ -90,7 +90,8 @@ final class Cleanup {
         QueueLimits limits = queue.limits();
         return Stream.concat(
                         tables.first(WorkflowTables.DEAD, Key.ROOT).stream()
-                                .map(row -> row.key().firstNumber() + limits.deadLetterMillis()),
+                                .map(row ->
+                                        queue.deadLetters().expiryOf(row.key().firstNumber())),
                         tables.first(WorkflowTables.RETIRED, Key.ROOT).stream()
                                 .map(row -> row.value().millis + limits.logMillis()))
                 .min(Comparator.naturalOrder())
@@ -111,7 +112,7 @@ final class Cleanup {
         budget = Math.max(0, budget) + WorkflowLimits.ROWS_MAX;
         withinBudget(WorkflowTables.UNUSED, Key.ROOT).forEach(row -> purgeHistory(row.value()));
         withinBudget(WorkflowTables.DEAD, Key.ROOT)
-                .takeWhile(row -> row.key().firstNumber() + limits.deadLetterMillis() <= queue.nowMillis())
+                .takeWhile(row -> queue.deadLetters().expiryOf(row.key().firstNumber()) <= queue.nowMillis())
                 .forEach(row -> removeDead(tables.get(WorkflowTables.FAILURES, Key.of(row.value()))));
         withinBudget(WorkflowTables.RETIRED, Key.ROOT)
                 .takeWhile(row -> isTooLarge(ledger()) || row.value().millis + limits.logMillis() <= queue.nowMillis())

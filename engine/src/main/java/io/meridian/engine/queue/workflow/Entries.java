@@ -83,9 +83,16 @@ final class Entries {
 
     /** Stores an entry with a new message, which supersedes any earlier one. */
     Entry deliver(Run run, Entry entry, long delayMillis) {
-        long dueMillis = Math.max(entry.dueMillis(), queue.nowMillis() + delayMillis);
-        Message message =
-                runs.publish(run, WorkflowLink.Role.ENTRY, entry.index(), messageOf(run.options()), dueMillis);
+        // An entry that was due at once may have the time of a clock that has been corrected since.
+        long ownMillis = entry.dueMillis() > entry.createdMillis() ? entry.dueMillis() : 0;
+        long dueMillis = Math.max(ownMillis, queue.nowMillis() + delayMillis);
+        Message message = runs.publish(
+                run,
+                WorkflowLink.Role.ENTRY,
+                entry.index(),
+                messageOf(run.options()),
+                dueMillis,
+                entry.step().type().equals("SleepFor"));
         Entry delivered = entry.deliveredBy(message.id());
         save(run, delivered);
         return delivered;

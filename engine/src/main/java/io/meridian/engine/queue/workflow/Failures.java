@@ -85,7 +85,7 @@ final class Failures {
                 .withLabels(options.labels())
                 .withWorkflow(new WorkflowLink(run.number(), WorkflowLink.Role.FAILURE_CALLBACK, 0));
         String messageId = queue.messages()
-                .add(spec, queue.nowMillis() + given.delayMillis())
+                .add(spec, queue.nowMillis() + given.delayMillis(), true)
                 .id();
         save(failure.with(Optional.of(new Failure.Notice(
                 messageId, given.target().url(), Failure.State.INPROGRESS, Answer.NONE, List.of()))));

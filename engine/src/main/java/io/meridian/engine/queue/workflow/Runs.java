@@ -101,8 +101,14 @@ final class Runs {
 
     /** Publishes a message that belongs to a run. */
     Message publish(Run run, WorkflowLink.Role role, int position, MessageSpec spec, long dueMillis) {
-        Message message =
-                queue.messages().add(spec.withWorkflow(new WorkflowLink(run.number(), role, position)), dueMillis);
+        return publish(run, role, position, spec, dueMillis, false);
+    }
+
+    /** @param isDelayed see {@link Message#isDelayed} */
+    Message publish(
+            Run run, WorkflowLink.Role role, int position, MessageSpec spec, long dueMillis, boolean isDelayed) {
+        Message message = queue.messages()
+                .add(spec.withWorkflow(new WorkflowLink(run.number(), role, position)), dueMillis, isDelayed);
         track(run, message.number());
         return message;
     }

@@ -75,6 +75,24 @@ final class Waits {
         var _ = wake(tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number())), Optional.empty());
     }
 
+    /** Restarts a wait that a clock which was ahead has begun. */
+    void correctDeadline(Timers.Alarm alarm) {
+        Waiter waiter = tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number()));
+        Run run = runs.get(waiter.run());
+        long aheadMillis = entries.step(run, waiter.step().id())
+                .pendingTaskOf(run)
+                .map(task -> task.createdMillis() - queue.nowMillis())
+                .orElse(0L);
+        if (aheadMillis > 0 && runs.isLive(run)) {
+            remove(waiter);
+            begin(
+                    run,
+                    waiter.step(),
+                    waiter.awaited().eventId(),
+                    waiter.awaited().deadlineMillis() - aheadMillis);
+        }
+    }
+
     void remove(Waiter waiter) {
         tables.remove(WorkflowTables.WAITERS, Key.of(waiter.awaited().eventId()).then(waiter.number()));
         tables.remove(WorkflowTables.RUN_WAITERS, runKeyOf(waiter));

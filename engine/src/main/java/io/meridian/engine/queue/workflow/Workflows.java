@@ -23,6 +23,13 @@ public final class Workflows implements QueueExtension {
     }
 
     @Override
+    public void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {
+        if (alarm.kind() == Timers.Kind.WORKFLOW_WAIT) {
+            new Waits(queue).correctDeadline(alarm);
+        }
+    }
+
+    @Override
     public Admission admit(QueueState queue, StoredMessage stored) {
         return deliveriesOf(queue, stored.spec())
                 .map(run -> run.admit(stored.message()))

@@ -123,7 +123,9 @@ class RetentionTest {
                     .toArray(Attempt[]::new);
             var _ = queue.sync(TestQueue.HOLDER, 0, failures);
         }
-        queue.redis.pass(15 * DAY);
+        queue.redis.pass(HOUR);
+        assertThat(queue.claim()).isEmpty();
+        queue.redis.nowIs(queue.nextAlarm());
         assertThat(queue.claim()).isEmpty();
 
         assertThat(events()).isBetween(5_000L, 10_000L);

@@ -53,7 +53,7 @@ class SchedulesTest {
 
     private void setClockBack(long millis) {
         queue.redis.precedeWrites(new Section.ClockOffset(millis));
-        assertThat(dueTicks().ticks()).isEmpty();
+        assertThat(queue.run(dueTicks())).isZero();
         assertThat(queue.state().nowMillis()).isEqualTo(queue.redis.nowMillis() - millis);
     }
 
@@ -68,7 +68,8 @@ class SchedulesTest {
     /** What a dispatcher would send for the ticks that are due now. */
     private FireTicks dueTicks() {
         return new FireTicks(queue.sync(TestQueue.HOLDER, 0).ticks().stream()
-                .map(due -> new Tick(due.schedule(), due.revision(), due.dueMillis(), nextMinute(), ""))
+                .map(due ->
+                        new Tick(due.schedule(), due.revision(), due.dueMillis(), due.handedMillis(), nextMinute(), ""))
                 .toList());
     }
 
@@ -182,6 +183,7 @@ class SchedulesTest {
         put("s", spec("a"));
         assertThat(queue.run(ticksOfNextMinute())).isOne();
         setClockBack(2 * MINUTE);
+        assertThat(get("s").next()).isEqualTo(Schedule.Next.at(nextMinute() + 2 * MINUTE));
         put("s", spec("a"));
 
         assertThat(IntStream.range(0, 3).map(_ -> queue.run(ticksOfNextMinute())))
@@ -189,12 +191,23 @@ class SchedulesTest {
     }
 
     @Test
-    void replacingRestartsAScheduleThatAWrongClockHasLeftFarInTheFuture() {
+    void scheduleThatAWrongClockHasLeftFarInTheFutureRestarts() {
         put("s", spec("a"));
         assertThat(queue.run(ticksOfNextMinute())).isOne();
         setClockBack(100_000 * MINUTE);
-        put("s", spec("a"));
 
+        assertThat(queue.run(ticksOfNextMinute())).isOne();
+    }
+
+    @Test
+    void tickThatAWrongClockHasHandedOutDoesNotFireAfterTheCorrection() {
+        put("s", spec("a"));
+        queue.redis.pass(100_000 * MINUTE);
+        FireTicks wrong = dueTicks();
+        queue.redis.precedeWrites(new Section.ClockOffset(100_000 * MINUTE));
+
+        assertThat(queue.run(wrong)).isZero();
+        assertThat(queue.run(dueTicks())).isZero();
         assertThat(queue.run(ticksOfNextMinute())).isOne();
     }
 
@@ -283,7 +296,8 @@ class SchedulesTest {
     void tickWhoseSuccessorIsUnknownIsKept() {
         put("s", spec("a"));
         Tick tick = ticksOfNextMinute().ticks().getFirst();
-        queue.run(new FireTicks(List.of(new Tick("s", tick.revision(), tick.dueMillis(), 0, "unknown time zone"))));
+        queue.run(new FireTicks(List.of(
+                new Tick("s", tick.revision(), tick.dueMillis(), tick.handedMillis(), 0, "unknown time zone"))));
         assertThat(get("s").error()).isEqualTo("unknown time zone");
 
         queue.redis.nowIs(queue.nextAlarm());

@@ -120,7 +120,13 @@ class DeadRunsTest {
         assertThat(queue.run(new RunQueries.ReadRun("resumed"))).isEmpty();
         assertThat(listOf(Delivery.of(queue.state(), again.claim()).orElseThrow()))
                 .containsExactly("payload", "one");
-        queue.redis.pass(all.deadLetterMillis() - 1);
+        // An alarm that is hours late would keep the dead run for another day.
+        long untilMillis = queue.redis.nowMillis() + all.deadLetterMillis() - 1;
+        while (queue.nextAlarm() <= untilMillis) {
+            queue.redis.nowIs(queue.nextAlarm());
+            var _ = runs.drain();
+        }
+        queue.redis.nowIs(untilMillis);
         var _ = runs.drain();
         assertThat(runs.view("dead").failure().orElseThrow().isDeadLetter()).isTrue();
         queue.redis.pass(60_001);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Publication;
@@ -39,6 +40,16 @@ class WaitsAndChildrenTest {
         queue.redis.pass(1_000);
 
         assertThat(listOf(runs.next()).getLast()).endsWith("\"out\":\"ZGF0YQ==\",\"waitTimeout\":false}");
+    }
+
+    @Test
+    void timeoutRestartsWhenAClockThatWasAheadIsCorrected() {
+        beginWaiting("a", 1_000);
+        queue.redis.precedeWrites(new Section.ClockOffset(3_600_000));
+        assertThat(queue.claim()).isEmpty();
+        queue.redis.pass(1_000);
+
+        assertThat(listOf(queue.claim().getFirst()).getLast()).endsWith("\"waitTimeout\":true}");
     }
 
     @Test
