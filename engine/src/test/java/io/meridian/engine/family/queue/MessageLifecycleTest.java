@@ -48,9 +48,7 @@ class MessageLifecycleTest {
         queue.redis.nowIs(queue.nextAlarm());
         assertThat(queue.claim()).isEmpty();
         assertThat(queue.nextAlarm()).isEqualTo(Alarms.NEVER);
-        assertThat(queue.redis.state().size(0))
-                .as("the totals and one day's counts")
-                .isEqualTo(2);
+        assertThat(queue.redis.state().size(0)).as("the totals").isOne();
     }
 
     @Test
