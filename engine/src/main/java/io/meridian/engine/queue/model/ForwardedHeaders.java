@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Checks the headers that a message carries to its destination.
@@ -20,8 +19,10 @@ public final class ForwardedHeaders {
     public static final int COUNT_MAX = 100;
     public static final int BYTES_MAX = 32 << 10;
 
-    /** RFC 9110 §5.6.2. */
-    private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]{1,256}");
+    private static final int NAME_LENGTH_MAX = 256;
+
+    /** What a name may contain besides letters and digits: RFC 9110 §5.6.2. */
+    private static final String NAME_SYMBOLS = "!#$%&'*+-.^_`|~";
 
     private static final Set<String> TRANSPORT = Set.of(
             "connection",
@@ -45,7 +46,13 @@ public final class ForwardedHeaders {
     }
 
     public static boolean isValidName(String name) {
-        return NAME.matcher(name).matches();
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c >= 0x80 || !(Character.isLetterOrDigit(c) || NAME_SYMBOLS.indexOf(c) >= 0)) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= NAME_LENGTH_MAX;
     }
 
     /** Returns the headers, or throws {@link QueueError#INVALID}. The error quotes no value. */

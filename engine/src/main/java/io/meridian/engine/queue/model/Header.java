@@ -12,10 +12,12 @@ import java.util.Optional;
 public record Header(String name, String value) {
     /** The first value of a name, in any case. */
     public static Optional<String> find(List<Header> headers, String name) {
-        return headers.stream()
-                .filter(header -> header.name.equalsIgnoreCase(name))
-                .map(Header::value)
-                .findFirst();
+        for (Header header : headers) {
+            if (header.name.equalsIgnoreCase(name)) {
+                return Optional.of(header.value);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The values by name, as QStash shows them: each part of a name is capitalized. */

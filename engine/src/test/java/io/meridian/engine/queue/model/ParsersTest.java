@@ -145,6 +145,18 @@ class ParsersTest {
         }
     }
 
+    @Test
+    void aHeaderNameIsAnHttpToken() {
+        for (char c = 0; c < 0x200; c++) {
+            String name = "a" + c;
+            assertThat(ForwardedHeaders.isValidName(name))
+                    .as(name)
+                    .isEqualTo(name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+"));
+        }
+        assertThat(ForwardedHeaders.isValidName("a".repeat(256))).isTrue();
+        assertThat(ForwardedHeaders.isValidName("a".repeat(257))).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"plain", "café", "шаг 1", "🙂"})
     void textSurvivesAsAHeaderValue(String text) {
