@@ -17,6 +17,9 @@ record DelayedTrials(Setup setup, Receiver receiver) {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int CANCELED_PER_MESSAGE = 10;
 
+    /** BullMQ would take over a minute to accept a million. */
+    private static final int PEER_DELAYED_MAX = 100_000;
+
     /** A server that uses more than this is still working, for example on a snapshot. */
     private static final double SETTLED_CORES = 0.1;
 
@@ -25,18 +28,19 @@ record DelayedTrials(Setup setup, Receiver receiver) {
 
     /** Measures what delayed messages cost. They stay in the queue, so this is its last trial. */
     Map<Figure, Double> waiting(Contender queue) throws IOException, InterruptedException {
+        int count = queue instanceof BullQueue ? Math.min(setup.delayed(), PEER_DELAYED_MAX) : setup.delayed();
         long bytesBefore = settledMemoryBytes(queue);
         double idleCores = cores(queue);
-        Arrivals arrivals = publish(queue, setup.delayed());
+        Arrivals arrivals = publish(queue, count);
         long bytesAfter = settledMemoryBytes(queue);
         long indexBefore = commitIndex(queue);
         double waitingCores = cores(queue);
         long entries = commitIndex(queue) - indexBefore;
-        queue.requireUnfinished(setup.delayed());
+        queue.requireUnfinished(count);
         arrivals.requireEachOnce();
 
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        figures.put(Figure.WAITING_BYTES, (double) (bytesAfter - bytesBefore) / setup.delayed() - BODY_BYTES);
+        figures.put(Figure.WAITING_BYTES, (double) (bytesAfter - bytesBefore) / count - BODY_BYTES);
         figures.put(Figure.WAITING_CPU, Math.max(0, waitingCores - idleCores) * 1e3);
         if (queue instanceof MeridianQueue) {
             figures.put(Figure.WAITING_ENTRIES, (double) entries);

@@ -20,7 +20,7 @@ record DeliveryTrials(Setup setup, Receiver receiver) {
     /** Publishes to a paused queue, singly and then in batches, and lets it deliver that backlog. */
     Map<Figure, Double> backlog(Contender queue) throws IOException, InterruptedException {
         int singles = setup.messages() / 2;
-        Arrivals arrivals = receiver.expect(2 * setup.messages());
+        Arrivals arrivals = receiver.expect(singles + setup.messages());
         queue.producer().call("pause");
         double singly = queue.publish(arrivals.url(), Load.singly(singles));
         double batched = queue.publish(arrivals.url(), Load.batched(singles, arrivals.count() - singles));

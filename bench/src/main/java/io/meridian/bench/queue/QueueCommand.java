@@ -61,7 +61,7 @@ public final class QueueCommand implements Callable<Integer> {
     @Option(
             names = "--messages",
             defaultValue = "10000",
-            description = "Number of messages or timers in a trial. A backlog has twice as many. Default: 10000.")
+            description = "Number of messages or timers in a trial. A backlog has half as many again. Default: 10000.")
     private int messages;
 
     @Option(

@@ -12,7 +12,7 @@ import java.util.Set;
 /** Starts the selected systems, and lets them take turns at the selected trials. */
 final class Stages implements AutoCloseable {
     private static final int VOTERS = 3;
-    private static final int MESSAGES_PER_RUN = 50;
+    private static final int MESSAGES_PER_RUN = 100;
 
     private final Setup setup;
     private final Set<Part> parts;
