@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
 import io.meridian.engine.family.queue.Publish;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.queue.QueueOperation;
@@ -17,6 +18,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.dispatch.DispatchStats;
+import io.meridian.router.route.InternalProposer;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
@@ -90,6 +92,27 @@ class DispatchLimitsIT {
         Await.until("the requests are aborted", () -> stats.inFlight() == 0);
         assertThat(stats.abandonedLeases()).isEqualTo(abandoned);
         assertThat(backlog.receiver().requests()).hasSize(5);
+    }
+
+    @Test
+    void proposerOutlastsItsAttemptNumbers() throws Exception {
+        Backlog backlog = newBacklog(draft());
+        backlog.publish(NODE, 1, 1);
+        InternalProposer proposer = cluster.node(NODE).router().newProposer();
+        Field attempt = InternalProposer.class.getDeclaredField("attempt");
+        attempt.setAccessible(true);
+        attempt.setInt(proposer, Integer.MAX_VALUE - 1);
+
+        for (int i = 0; i < 3; i++) {
+            Args line = QueueCommands.lineOf(new Publish(List.of()), QueueLimits.INITIAL);
+            assertThat(proposer.run(
+                                    backlog.awaitLeader().replica().group(),
+                                    backlog.tenant().id(),
+                                    line)
+                            .reply())
+                    .isInstanceOf(Reply.Bulk.class);
+        }
+        assertThat(attempt.getInt(proposer)).isPositive();
     }
 
     @Test

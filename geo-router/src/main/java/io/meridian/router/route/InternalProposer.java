@@ -31,7 +31,7 @@ public final class InternalProposer {
     private final NodeContext context;
     private final RouteTable routeTable;
     private final Peers peers;
-    private final long origin;
+    private long origin;
     private long sequence;
     private int attempt;
 
@@ -93,14 +93,20 @@ public final class InternalProposer {
      * before it uses this proposer again.
      */
     public void send(InternalBatch answer, Consumer<CommandBatch> writes) {
-        CommandBatch batch = new CommandBatch(origin, ++sequence);
+        beginBatch();
+        CommandBatch batch = new CommandBatch(origin, sequence);
         writes.accept(batch);
         answer.send(peers, batch, ++attempt);
     }
 
-    /** Whether the proposer must be replaced, because its attempt number is about to overflow. */
-    public boolean isExhausted() {
-        return attempt > Integer.MAX_VALUE / 2;
+    /** An origin's attempt numbers must rise, so the proposer takes a new origin before they overflow. */
+    private void beginBatch() {
+        if (attempt > Integer.MAX_VALUE / 2) {
+            origin = context.nextOrigin();
+            sequence = 0;
+            attempt = 0;
+        }
+        sequence++;
     }
 
     private record Applied(List<Reply> replies, Layout.Fence entry) {}
@@ -111,7 +117,7 @@ public final class InternalProposer {
                 .find(group)
                 .orElseThrow(() -> new NotAppliedException("this node has no route to group " + group + " yet"));
         long startNanos = context.nanos();
-        sequence++;
+        beginBatch();
         boolean mayBeApplied = false;
         while (true) {
             Attempt answer = new Attempt(route);

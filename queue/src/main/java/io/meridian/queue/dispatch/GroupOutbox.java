@@ -197,9 +197,7 @@ final class GroupOutbox {
         private void end(Runnable report) {
             loop.execute(() -> {
                 if (inFlight.remove(this)) {
-                    if (!proposer.isExhausted()) {
-                        idleProposers.push(proposer);
-                    }
+                    idleProposers.push(proposer);
                     flushSoon.run();
                     report.run();
                 }
