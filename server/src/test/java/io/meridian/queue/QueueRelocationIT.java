@@ -159,6 +159,10 @@ final class QueueRelocationIT {
                                 .getLast())
                         .contains("msg_");
             }
+            String schedule = old.post("/v2/schedules/" + receiver.url("/tick"), "", "Upstash-Cron", "@yearly").json()
+                    .get("scheduleId")
+                    .asText();
+            old.delete("/v2/schedules/" + schedule).ok();
             String lostKey = old.post("/v2/keys/rotate", "").ok().get("next").asText();
             cluster.kill("ap-1");
             cluster.start("eu-1");
@@ -172,13 +176,14 @@ final class QueueRelocationIT {
             assertThat(pendingBodies(queue)).containsExactly("survives");
 
             assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&dry-run"))
-                    .contains("1 QUEUE Publish", "1 QUEUE.PUBLISH");
-            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 2 writes");
+                    .contains("1 QUEUE Publish", "1 QUEUE.PUBLISH", "1 QUEUE RotateSigningKeys (cannot be replayed)");
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 5 writes");
             Path lost = lostFiles("ap-1", "writes").getFirst();
             Files.delete(lost.resolveSibling("replayed"));
-            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=4")).contains("replayed 2 writes");
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=4")).contains("replayed 5 writes");
 
             assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "over-http", "over-resp");
+            assertThat(queue.get("/v2/schedules").ok()).isEmpty();
             assertThat(Files.readString(lost, StandardCharsets.ISO_8859_1)).doesNotContain(lostKey);
         }
     }

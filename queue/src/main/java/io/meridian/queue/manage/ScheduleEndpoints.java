@@ -35,6 +35,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
@@ -84,7 +85,8 @@ public final class ScheduleEndpoints {
         String id = options.find("Upstash-Schedule-Id")
                 .map(chosen -> Names.require("schedule id", chosen))
                 .or(() -> options.find("Idempotency-Key").map(key -> idOfRequest(key, expression, given)))
-                .orElse("");
+                // Chosen here, so that a replay after a failover gives the schedule the id that later writes name.
+                .orElseGet(() -> "scd_" + UUID.randomUUID().toString().replace("-", ""));
         Schedule.Template template = new Schedule.Template(publication.spec(), publication.delayMillis());
         String stored = call.run(new PutSchedule(id, expression, cron.first(call.nowMillis()), template));
         return Json.response(HttpResponseStatus.CREATED, Json.object().put("scheduleId", stored));

@@ -70,6 +70,20 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
         return read(id, new ByteReader(batch.bytes().toBytes()));
     }
 
+    /** The write as it is kept for replay; see {@link LostOperations#substituteFor}. */
+    LostWrite withQueueSubstitutes() {
+        if (commands().stream().noneMatch(command -> LostOperations.isOperation(command.args()))) {
+            return this;
+        }
+        List<Transaction.Step> steps = commands().stream()
+                .<Transaction.Step>map(command ->
+                        new Transaction.Queued(command.number(), LostOperations.substituteFor(command.args())))
+                .toList();
+        CommandBatch batch = new CommandBatch(id.origin(), id.sequence());
+        batch.transaction(database, new Transaction(List.of(), steps, content.idempotencyKey()), false);
+        return read(id, new ByteReader(batch.bytes().toBytes()));
+    }
+
     /** Whether it is a result of {@link #erased}. */
     boolean isErased() {
         return isTransaction

@@ -15,9 +15,11 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.family.queue.Publish;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.family.queue.TestQueue;
+import io.meridian.engine.family.queue.WorkflowBatches;
 import io.meridian.engine.family.script.ScriptCommands;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.queue.QueueOperation;
@@ -26,6 +28,9 @@ import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.schedule.FireTicks;
+import io.meridian.engine.queue.schedule.ScheduleOperations;
+import io.meridian.engine.queue.workflow.EventOperations;
+import io.meridian.engine.queue.workflow.RunOperations;
 import io.meridian.store.log.Folders;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
@@ -81,20 +86,34 @@ final class LostFolderTest {
     }
 
     @Test
-    void ofTheQueuesOperationsOnlyThoseThatBringWorkAreKept() throws IOException {
-        Publish publish = new Publish(List.of(Publication.of(TestQueue.spec("job"))));
+    void theQueuesOperationsAreKeptUnlessOnlyItsDispatcherSendsThem() throws IOException {
+        List<Publication> jobs = List.of(Publication.of(TestQueue.spec("job")));
         write(Stream.<QueueOperation<?>>of(
                         new SigningKeyOperations.RotateSigningKeys("secret"),
-                        publish,
+                        new Publish(jobs),
                         new Sync(1, 1, List.of(), Optional.empty(), 1, true),
-                        new FireTicks(List.of()))
+                        new FireTicks(List.of()),
+                        new ScheduleOperations.DeleteSchedule("nightly"),
+                        new EventOperations.CallWebhook("run", "paid", Bytes.EMPTY),
+                        new WorkflowBatches.PublishSteps(jobs, List.of()),
+                        new WorkflowBatches.PublishSteps(List.of(), List.of()),
+                        new RunOperations.CancelRuns(List.of("run"), List.of()),
+                        new RunOperations.CancelRuns(List.of(), List.of(7L)))
                 .map(operation -> alone(QueueCommands.lineOf(operation, QueueLimits.INITIAL)))
                 .toArray(CommandBatch[]::new));
 
-        assertThat(read()).singleElement().satisfies(write -> {
-            assertThat(write.commands().getFirst().args().textAt(2)).isEqualTo("Publish");
-            assertThat(write.canBePiped(AllCommands.TABLE)).isFalse();
-        });
+        assertThat(read())
+                .noneMatch(write -> write.canBePiped(AllCommands.TABLE))
+                .extracting(write ->
+                        LostOperations.nameOf(write.commands().getFirst().args()))
+                .containsExactly(
+                        "QUEUE RotateSigningKeys (cannot be replayed)",
+                        "QUEUE Publish",
+                        "QUEUE DeleteSchedule",
+                        "QUEUE CallWebhook",
+                        "QUEUE Publish",
+                        "QUEUE CancelRuns",
+                        "QUEUE CancelRuns (cannot be replayed)");
         assertThat(folder.resolve("database-0.resp")).isEmptyFile();
         assertThat(Bytes.of(Files.readAllBytes(folder.resolve("writes"))).toString())
                 .doesNotContain("secret");

@@ -2,45 +2,129 @@
 package io.meridian.engine.family.queue;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.queue.manage.FifoQueueOperations.PutFifoQueue;
-import io.meridian.engine.queue.manage.UrlGroupOperations.AddEndpoints;
-import io.meridian.engine.queue.manage.UrlGroupOperations.SetUrlGroupDefaults;
-import io.meridian.engine.queue.schedule.ScheduleOperations.PutSchedule;
-import io.meridian.engine.queue.workflow.RunOperations.TriggerRuns;
+import io.meridian.engine.codec.Codec;
+import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.RestoreOperations;
+import io.meridian.engine.queue.SigningKeyOperations;
+import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.inspect.MessageOperations;
+import io.meridian.engine.queue.manage.FifoQueueOperations;
+import io.meridian.engine.queue.manage.FlowControlOperations;
+import io.meridian.engine.queue.manage.QueueServiceOperations;
+import io.meridian.engine.queue.manage.UrlGroupOperations;
+import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.schedule.FireTicks;
+import io.meridian.engine.queue.schedule.ScheduleOperations;
+import io.meridian.engine.queue.workflow.EventOperations;
+import io.meridian.engine.queue.workflow.RunOperations;
+import io.meridian.engine.queue.workflow.WorkflowAction;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which queue operations of a log that a failover has lost are kept for replay.
+ * Decides what is kept for replay of the queue operations in a log that a failover has lost.
  *
- * <p>Those are the ones that bring new work. The others name messages, claims or ticks of the lost history, which mean
- * something else or nothing in the surviving one, or they carry signing keys, which must not lie in a file.
+ * <p>An operation that brings new data, or that goes by names or verified ids, is replayed. One that the queue and its
+ * workflows repeat by themselves is dropped. Any other is kept as {@link Unreplayable}, so that the operator learns of
+ * it: its numbers mean something else in the surviving history, or it has a signing key, which must not lie in a file.
  */
 public final class LostOperations {
-    private static final Set<String> REPLAYED = Stream.<Class<?>>of(
-                    Publish.class,
-                    PutSchedule.class,
-                    PutFifoQueue.class,
-                    AddEndpoints.class,
-                    SetUrlGroupDefaults.class,
-                    WorkflowBatches.PublishStarts.class,
-                    TriggerRuns.class)
-            .map(Class::getSimpleName)
-            .collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> REPLAYED = namesOf(
+            Publish.class,
+            MessageOperations.CancelMessages.class,
+            ScheduleOperations.PutSchedule.class,
+            ScheduleOperations.DeleteSchedule.class,
+            ScheduleOperations.PauseSchedule.class,
+            ScheduleOperations.ResumeSchedule.class,
+            FifoQueueOperations.PutFifoQueue.class,
+            FifoQueueOperations.SetFifoQueuePaused.class,
+            FifoQueueOperations.DeleteFifoQueue.class,
+            FlowControlOperations.SetFlowControlPaused.class,
+            FlowControlOperations.PinFlowControl.class,
+            FlowControlOperations.UnpinFlowControl.class,
+            UrlGroupOperations.AddEndpoints.class,
+            UrlGroupOperations.RemoveEndpoints.class,
+            UrlGroupOperations.SetUrlGroupDefaults.class,
+            UrlGroupOperations.DeleteUrlGroup.class,
+            QueueServiceOperations.SetQueuePaused.class,
+            WorkflowBatches.PublishStarts.class,
+            RunOperations.TriggerRuns.class,
+            RunOperations.CancelRuns.class,
+            EventOperations.NotifyWaiters.class,
+            EventOperations.NotifyRun.class,
+            EventOperations.CallWebhook.class,
+            Unreplayable.class);
+
+    private static final Set<String> DROPPED = namesOf(
+            Sync.class,
+            FireTicks.class,
+            SigningKeyOperations.InitSigningKeys.class,
+            RestoreOperations.PauseRestored.class,
+            RunOperations.SubmitStep.class,
+            RunOperations.FinishRun.class);
 
     private LostOperations() {}
 
-    /** Whether a logged command carries an operation that is replayed. */
-    public static boolean isReplayed(Args line) {
-        return line.count() > 2
+    /** Stands for a lost operation, and fails with a text for the replay's report. */
+    public record Unreplayable(String operation) implements QueueOperation.Write<Boolean> {
+        @Override
+        public Boolean run(QueueState queue) {
+            throw QueueError.PRECONDITION.because(operation + " cannot be replayed: its client must repeat it");
+        }
+    }
+
+    private static Set<String> namesOf(Class<?>... operations) {
+        return Stream.of(operations).map(Class::getSimpleName).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whether a logged command carries a write of the queue. */
+    public static boolean isOperation(Args line) {
+        return line.count() > 4
                 && line.isWord(0, "MERIDIAN")
-                && line.isWord(1, "QUEUE-WRITE")
-                && REPLAYED.contains(line.textAt(2));
+                && (line.isWord(1, "QUEUE-WRITE") || line.isWord(1, "QUEUE-REMOVE"));
+    }
+
+    /** What is kept in place of a logged command. It is replayed only if {@link #isReplayed} says so. */
+    public static Args substituteFor(Args line) {
+        if (!isOperation(line) || DROPPED.contains(line.textAt(2))) {
+            return line;
+        }
+        QueueOperation<?> substitute = substituteFor(QueueOperations.decode(line.textAt(2), line.bytesAt(3)));
+        return QueueCommands.lineOf(substitute, Codec.of(QueueLimits.class).decode(line.bytesAt(4)));
+    }
+
+    private static QueueOperation<?> substituteFor(QueueOperation<?> lost) {
+        String name = lost.getClass().getSimpleName();
+        return switch (lost) {
+            case WorkflowBatches.PublishSteps batch -> {
+                List<WorkflowAction> starts = batch.actions().stream()
+                        .filter(action -> action.step().isEmpty())
+                        .toList();
+                yield starts.isEmpty() && batch.publications().isEmpty()
+                        ? lost
+                        : WorkflowBatches.of(batch.publications(), starts);
+            }
+            case ScheduleOperations.ResumeSchedule resume ->
+                new ScheduleOperations.ResumeSchedule(resume.id(), 0, resume.nextMillis());
+            case RunOperations.CancelRuns cancel when !cancel.numbers().isEmpty() -> new Unreplayable(name);
+            default -> REPLAYED.contains(name) ? lost : new Unreplayable(name);
+        };
+    }
+
+    /** Whether a kept command carries an operation that is replayed. */
+    public static boolean isReplayed(Args line) {
+        return isOperation(line) && REPLAYED.contains(line.textAt(2));
     }
 
     /** Names such a command for an operator. */
     public static String nameOf(Args line) {
-        return "QUEUE " + line.textAt(2);
+        return line.textAt(2).equals(Unreplayable.class.getSimpleName())
+                ? "QUEUE "
+                        + Codec.of(Unreplayable.class).decode(line.bytesAt(3)).operation() + " (cannot be replayed)"
+                : "QUEUE " + line.textAt(2);
     }
 }

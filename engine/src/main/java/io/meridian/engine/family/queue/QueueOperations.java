@@ -36,13 +36,7 @@ import java.util.stream.Stream;
 /** The operations that this version knows. The log names each by its simple class name, which must never change. */
 public final class QueueOperations {
     /** The features that build on messages. */
-    public static final List<QueueExtension> EXTENSIONS = Stream.<List<QueueExtension>>of(
-                    // Schedules.
-                    List.of(new ScheduleEvents()),
-                    // Workflows.
-                    List.of(new Workflows()))
-            .flatMap(List::stream)
-            .toList();
+    public static final List<QueueExtension> EXTENSIONS = List.of(new ScheduleEvents(), new Workflows());
 
     static final List<Class<?>> ALL = Stream.<List<Class<?>>>of(
                     // Publishing and delivery.
@@ -66,7 +60,8 @@ public final class QueueOperations {
                     operationsIn(DeadRunOperations.class),
                     operationsIn(RunQueries.class),
                     // Administration.
-                    operationsIn(RestoreOperations.class))
+                    operationsIn(RestoreOperations.class),
+                    operationsIn(LostOperations.class))
             .flatMap(List::stream)
             .toList();
 

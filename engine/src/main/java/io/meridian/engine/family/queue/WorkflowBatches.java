@@ -26,7 +26,7 @@ public final class WorkflowBatches {
                 : new PublishStarts(publications, actions);
     }
 
-    /** A batch that brings only new work, and is therefore one of the {@link LostOperations}. */
+    /** A batch that brings only new work. */
     public record PublishStarts(List<Publication> publications, List<WorkflowAction> actions)
             implements QueueOperation.Write<List<List<Receipt>>> {
         @Override

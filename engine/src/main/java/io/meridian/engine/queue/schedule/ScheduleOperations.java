@@ -145,14 +145,14 @@ public final class ScheduleOperations {
      * Resumes a schedule; returns whether that changed it.
      *
      * @param revision the one that the tick was computed for. If it has been replaced since, the replacement counts as
-     *     the later of the two changes.
+     *     the later of the two changes. 0 stands for any.
      */
     public record ResumeSchedule(String id, long revision, long nextMillis) implements QueueOperation.Write<Boolean> {
         @Override
         public Boolean run(QueueState queue) {
             Schedules schedules = new Schedules(queue);
             Schedule schedule = schedules.require(id);
-            boolean applies = schedule.isPaused() && schedule.revision() == revision;
+            boolean applies = schedule.isPaused() && (revision == 0 || schedule.revision() == revision);
             if (applies) {
                 schedules.update(schedule, schedule.with(Next.at(nextMillis)));
             }
