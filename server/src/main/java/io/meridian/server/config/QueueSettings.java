@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param configured the policy of each configured database, by name
  * @param userIds the id of each configured database in tokens and webhook URLs, by name
  * @param authorities the file with further CA certificates for destinations
+ * @param deliveriesMax how many requests the node may have in flight
  */
 public record QueueSettings(
         boolean isEnabled,
@@ -34,6 +35,7 @@ public record QueueSettings(
         Map<String, QueuePolicy> configured,
         Map<String, String> userIds,
         Optional<Path> authorities,
+        int deliveriesMax,
         List<String> sourceAddresses) {
     private static final SettingType<List<String>> RULES = new SettingType<>(
             "rules separated by commas, like 10.0.0.0/8, 192.168.1.5:3000, *.svc.local",
@@ -91,6 +93,12 @@ public record QueueSettings(
             "The longest time, and the default time, that a destination has to answer one attempt.");
     static final Setting<Integer> RETRIES = Setting.withDefault(
             "queue.retries-max", SettingType.count(3, 1_000), "100", "The most retries that a message may ask for.");
+    static final Setting<Integer> DELIVERIES = Setting.withDefault(
+            "queue.deliveries-max",
+            SettingType.count(16, 100_000),
+            "4096",
+            "How many deliveries of all databases may wait for an answer at once on this node. Each has a socket, so at "
+                    + "most a quarter of the process's limit on open files is used.");
     static final Setting<Integer> PARALLELISM = Setting.withDefault(
             "queue.parallelism",
             SettingType.count(1, 10_000),
@@ -100,7 +108,8 @@ public record QueueSettings(
             "queue.host-parallelism",
             SettingType.count(1, 10_000),
             "100",
-            "How many of them may go to one host, unless a flow-control key sets a parallelism.");
+            "How many of them may go to one host without a flow-control key, and how many may have one key that sets "
+                    + "no parallelism.");
     static final Setting<Integer> SCHEDULES = Setting.withDefault(
             "queue.schedules-max", SettingType.count(0, 10_000), "1000", "The most schedules of a database.");
     static final Setting<Integer> QUEUES = Setting.withDefault(
@@ -163,6 +172,7 @@ public record QueueSettings(
             DELAY,
             TIMEOUT,
             RETRIES,
+            DELIVERIES,
             PARALLELISM,
             HOST_PARALLELISM,
             SCHEDULES,
@@ -213,6 +223,7 @@ public record QueueSettings(
                 configured,
                 userIds,
                 values.find(CA_FILE),
+                values.get(DELIVERIES),
                 values.find(SOURCE_ADDRESSES).map(AddressList::entries).orElse(List.of()));
     }
 

@@ -265,7 +265,7 @@ final class Settings {
             "timeouts.shutdown",
             SettingType.duration("0s", "10m"),
             "20s",
-            "How long a stopping node waits for in-flight requests and for leadership transfers.");
+            "How long a stopping node waits for the queue's deliveries and its clients' requests together.");
     static final Setting<Duration> SESSION_WAIT = withDefault(
                     "timeouts.session-wait",
                     SettingType.duration("0ms", "10s"),

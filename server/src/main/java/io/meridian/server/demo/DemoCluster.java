@@ -7,7 +7,7 @@ import io.meridian.server.config.NodeConfig;
 import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.Node;
-import io.meridian.server.node.Serving;
+import io.meridian.server.node.SharedResources;
 import io.meridian.server.node.StartException;
 import io.meridian.store.Replica;
 import io.meridian.store.peer.PeerAddresses;
@@ -45,7 +45,7 @@ public final class DemoCluster implements AutoCloseable {
     private final EventLoops loops;
     // Of all nodes, running or not, in the order of their first start. Complete before the cluster is published.
     private final Map<String, NodeConfig> configs = new LinkedHashMap<>();
-    private Optional<Serving.Shared> shared = Optional.empty();
+    private Optional<SharedResources> shared = Optional.empty();
     // Guarded by the monitor, which also serializes killing, restarting and closing.
     private boolean isClosed;
 
@@ -151,7 +151,7 @@ public final class DemoCluster implements AutoCloseable {
                 addresses.put(name, "127.0.0.1", port);
             }
         }
-        shared = Optional.of(new Serving.Shared(
+        shared = Optional.of(new SharedResources(
                 addresses,
                 new ProcessPorts(),
                 settings.wideArea().between(regions),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.node;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.meridian.queue.common.QueuePolicies;
 import io.meridian.queue.destination.ClusterPorts;
 import io.meridian.queue.dispatch.DispatchStats;
@@ -13,6 +14,7 @@ import io.meridian.server.tls.Certificates;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class DeliveryParts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryParts.class);
 
-    static final int REQUESTS_MAX = 4_096;
+    /** The requests may use up to 1/N of the process's file descriptors. */
+    private static final long DESCRIPTORS_DIVISOR = 4;
 
     /** The bodies of the requests may use up to 1/N of the heap. */
     private static final long BODIES_HEAP_DIVISOR = 16;
@@ -45,6 +48,8 @@ public final class DeliveryParts implements AutoCloseable {
     private final Store store;
     private final Sender sender;
     private final Dispatcher dispatcher;
+    private final int requestsMax;
+    private volatile boolean isInHurry;
 
     DeliveryParts(
             NodeConfig config, long heapBytes, Store store, Router router, QueuePolicies policies, ClusterPorts ports)
@@ -55,8 +60,25 @@ public final class DeliveryParts implements AutoCloseable {
                 ports,
                 () -> TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()),
                 senderSettings(config, heapBytes));
+        this.requestsMax = withinDescriptorLimit(config.queue().deliveriesMax());
         this.dispatcher = new Dispatcher(
-                router, sender, policies::of, new Dispatcher.Limits(REQUESTS_MAX, heapBytes / BODIES_HEAP_DIVISOR));
+                router, sender, policies::of, new Dispatcher.Limits(requestsMax, heapBytes / BODIES_HEAP_DIVISOR));
+    }
+
+    /** Hanging receivers must not take the descriptors that the logs and the clients need. */
+    private static int withinDescriptorLimit(int configured) {
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : -1;
+        if (descriptors < 0 || configured <= descriptors / DESCRIPTORS_DIVISOR) {
+            return configured;
+        }
+        int lowered = Math.toIntExact(descriptors / DESCRIPTORS_DIVISOR);
+        LOG.warn(
+                "queue.deliveries-max is lowered to {}, because the process may open only {} files",
+                lowered,
+                descriptors);
+        return lowered;
     }
 
     private static SenderSettings senderSettings(NodeConfig config, long heapBytes) throws IOException {
@@ -70,6 +92,10 @@ public final class DeliveryParts implements AutoCloseable {
         }
     }
 
+    int requestsMax() {
+        return requestsMax;
+    }
+
     public DispatchStats stats() {
         return dispatcher.stats();
     }
@@ -81,15 +107,20 @@ public final class DeliveryParts implements AutoCloseable {
         }
     }
 
+    /** Makes {@link #drain} wait for no request. */
+    void hurry() {
+        isInHurry = true;
+    }
+
     /**
-     * Lets the running requests end within {@code timeouts.shutdown}, reports them, and returns the other messages.
+     * Lets the running requests end by a deadline, reports them, and returns the other messages.
      * Call it while the node still serves clients: a receiver may call back before it responds, as a workflow does.
      */
-    void drain() throws InterruptedException {
+    void drain(long deadlineNanos) throws InterruptedException {
         dispatcher.stopClaiming();
-        long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
+
         Set<Replica> kept = new HashSet<>();
-        while (System.nanoTime() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
+        while (!isInHurry && System.nanoTime() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
             // Repeatedly, because a group returns to its preferred leader.
             store.replicas().stream()
                     .filter(replica -> !kept.contains(replica) && !transferIfLeading(replica))

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 record Frontends(
         NodeConfig config,
         LiveLimits limits,
-        Serving.Shared shared,
+        SharedResources shared,
         Optional<Certificates> certificates,
         Router router,
         Health health) {

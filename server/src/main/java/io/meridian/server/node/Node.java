@@ -62,7 +62,7 @@ public final class Node implements AutoCloseable {
     private static final long DISCOVERY_RETRY_MILLIS = 500;
 
     private final NodeConfig config;
-    private final Optional<Serving.Shared> given;
+    private final Optional<SharedResources> given;
     private final Deque<Component> components = new ArrayDeque<>();
     private final Health health = new Health();
     // Recreated whenever the serving components restart.
@@ -87,7 +87,7 @@ public final class Node implements AutoCloseable {
     /** A started component, with its name for the log. */
     private record Component(String name, AutoCloseable closeable) {}
 
-    private Node(NodeConfig config, Optional<Serving.Shared> given) {
+    private Node(NodeConfig config, Optional<SharedResources> given) {
         this.config = config;
         this.given = given;
         this.meters = newMeters(config);
@@ -115,7 +115,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Starts one of several nodes in a process. The caller closes the shared resources after all nodes. */
-    public static Node start(NodeConfig config, Optional<Serving.Shared> given) throws StartException {
+    public static Node start(NodeConfig config, Optional<SharedResources> given) throws StartException {
         Node node = new Node(config, given);
         node.health.addReadinessCheck("node", node::notReadyReason);
         try {
@@ -146,7 +146,7 @@ public final class Node implements AutoCloseable {
                 () -> AdminServer.start(config.listen().admin(), tls, health, () -> meters.scrape(), operations));
         this.admin = admin;
         started("admin port", admin);
-        Serving.Shared shared = given.orElseGet(() -> startSharedResources());
+        SharedResources shared = given.orElseGet(() -> startSharedResources());
         // Deliveries start before the other ports open.
         Stream.of(adminAddress(), config.listen().resp(), config.listen().rest())
                 .forEach(at -> registerPort(shared, at.port()));
@@ -161,12 +161,12 @@ public final class Node implements AutoCloseable {
     }
 
     /** Keeps the queue from delivering to a port. One that was configured as 0 is registered again once it is known. */
-    private void registerPort(Serving.Shared shared, int port) {
+    private void registerPort(SharedResources shared, int port) {
         started("port registration", shared.ports().add(port));
     }
 
     /** Starts serving if this node is a member; otherwise records why not, and returns false. */
-    private synchronized boolean tryServe(Discovery discovery, Serving.Shared shared) throws StartException {
+    private synchronized boolean tryServe(Discovery discovery, SharedResources shared) throws StartException {
         Supplier<MetadataClient> calls = () ->
                 new MetadataClient(PeerSetup.of(config, 0, certificates, shared).channels(), shared.addresses());
         Optional<Discovery.Found> found;
@@ -202,7 +202,7 @@ public final class Node implements AutoCloseable {
         operations.suspend(Outcome.refused("node " + config.node() + " " + reason));
     }
 
-    private void retryUntilServing(Discovery discovery, Serving.Shared shared) {
+    private void retryUntilServing(Discovery discovery, SharedResources shared) {
         try {
             while (true) {
                 synchronized (this) {
@@ -276,10 +276,10 @@ public final class Node implements AutoCloseable {
     /** Applies topology changes to the serving components, and stops them when they cannot continue. */
     private final class TopologyListener implements MetadataLoader.Listener {
         private final Serving followed;
-        private final Serving.Shared shared;
+        private final SharedResources shared;
         private final AtomicBoolean isClosed = new AtomicBoolean();
 
-        TopologyListener(Serving followed, Serving.Shared shared) {
+        TopologyListener(Serving followed, SharedResources shared) {
             this.followed = followed;
             this.shared = shared;
         }
@@ -291,6 +291,8 @@ public final class Node implements AutoCloseable {
 
         @Override
         public void reopen(String reason) {
+            // A hanging receiver must not keep the node in a history that the cluster has given up.
+            followed.queue().deliveries().hurry();
             stop(
                     "is restarting, because " + reason,
                     () -> retryUntilServing(new Discovery(config.control(), shared.addresses()), shared));
@@ -314,7 +316,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Starts the serving components, and those that depend on them. */
-    private void serve(Discovery.Found found, Serving.Shared shared) throws StartException {
+    private void serve(Discovery.Found found, SharedResources shared) throws StartException {
         Serving serving = serving(found, shared);
         this.serving = serving;
         started("frontends and store", serving);
@@ -441,8 +443,8 @@ public final class Node implements AutoCloseable {
         started("audit log", audit);
     }
 
-    private Serving.Shared startSharedResources() {
-        Serving.Shared own = Serving.Shared.of(config);
+    private SharedResources startSharedResources() {
+        SharedResources own = SharedResources.of(config);
         started("peer threads", own.peerThreads());
         started("client threads", own.loops());
         return own;
@@ -460,7 +462,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private Serving serving(Discovery.Found found, Serving.Shared shared) throws StartException {
+    private Serving serving(Discovery.Found found, SharedResources shared) throws StartException {
         certificates.ifPresent(own -> meters.gauge(
                 "meridian.certificate.end.seconds",
                 "Unix time at which this node's certificate expires.",

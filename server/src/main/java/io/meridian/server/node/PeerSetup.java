@@ -16,7 +16,7 @@ import java.util.Optional;
 /** A node's identity and channels for connecting to its peers. */
 record PeerSetup(PeerIdentity self, Optional<PeerTls> tls, PeerChannels channels) {
     /** @param digest the digest of the cluster's initial nodes */
-    static PeerSetup of(NodeConfig config, long digest, Optional<Certificates> certificates, Serving.Shared shared) {
+    static PeerSetup of(NodeConfig config, long digest, Optional<Certificates> certificates, SharedResources shared) {
         int known = AllCommands.TABLE.levels().highest();
         int max = config.raft().levelMax();
         PeerIdentity self = PeerIdentity.starting(

@@ -62,11 +62,12 @@ final class QueueMeters {
                     Map.of("status", Integer.toString(status)),
                     () -> serving.queue().responses().of(status));
         }
-        registerDeliveries(serving.queue().deliveries().stats());
+        registerDeliveries(serving.queue().deliveries());
         meters.families("meridian.queue", this::collect);
     }
 
-    private void registerDeliveries(DispatchStats stats) {
+    private void registerDeliveries(DeliveryParts deliveries) {
+        DispatchStats stats = deliveries.stats();
         for (Attempt.Verdict verdict : Attempt.Verdict.values()) {
             meters.count(
                     "meridian.queue.attempts",
@@ -83,7 +84,7 @@ final class QueueMeters {
                 "meridian.queue.deliveries.max",
                 "The most deliveries that this node has in flight.",
                 Map.of(),
-                () -> DeliveryParts.REQUESTS_MAX);
+                deliveries::requestsMax);
         meters.gauge(
                 "meridian.queue.overdue.seconds",
                 "The longest time for which a database has had due work that this node could not begin.",

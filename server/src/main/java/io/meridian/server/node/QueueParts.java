@@ -45,7 +45,7 @@ public final class QueueParts implements AutoCloseable {
 
     QueueParts(
             NodeConfig config,
-            Serving.Shared shared,
+            SharedResources shared,
             Supplier<Topology> topology,
             Store store,
             Router router,

@@ -13,9 +13,7 @@ import io.meridian.engine.SipHash;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
-import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.Topology;
-import io.meridian.queue.destination.ProcessPorts;
 import io.meridian.resp.RespServer;
 import io.meridian.rest.RestMount;
 import io.meridian.rest.RestServer;
@@ -40,21 +38,17 @@ import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.common.StoreOptions;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.StoreException;
-import io.meridian.store.peer.LinkDelay;
-import io.meridian.store.peer.PeerAddresses;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PeerServer;
 import io.meridian.store.peer.PeerTls;
 import io.meridian.store.peer.PersistentChannels;
 import io.meridian.store.peer.TransportOptions;
-import io.meridian.store.peer.TransportThreads;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.transport.PeerTransport;
 import io.meridian.store.wire.TransportStats;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -93,7 +87,7 @@ public final class Serving implements AutoCloseable {
 
     private final long startedNanos = System.nanoTime();
     private final NodeConfig config;
-    private final Shared shared;
+    private final SharedResources shared;
     private final LiveLimits limits;
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
     private volatile boolean isServing;
@@ -115,50 +109,11 @@ public final class Serving implements AutoCloseable {
     private final RespServer resp;
     private final RestServer rest;
 
-    /**
-     * The resources that the nodes of one process share.
-     *
-     * @param addresses the peer addresses; a node adds its own once it listens
-     * @param ports those on which the nodes listen, and to which the queue must not deliver
-     * @param delay simulated latency between nodes
-     * @param nodes how many nodes share the heap
-     * @param wall the wall clock that the node's groups use
-     */
-    public record Shared(
-            PeerAddresses addresses,
-            ProcessPorts ports,
-            LinkDelay delay,
-            TransportThreads peerThreads,
-            EventLoops loops,
-            int nodes,
-            InstantSource wall) {
-        /** The resources for a process with a single node. */
-        public static Shared of(NodeConfig config) {
-            PeerAddresses addresses = new PeerAddresses();
-            for (NodeAddress node : config.topology().nodes()) {
-                addresses.put(node.id().name(), node.peer().host(), node.peer().port());
-            }
-            return new Shared(
-                    addresses,
-                    new ProcessPorts(),
-                    LinkDelay.NONE,
-                    TransportThreads.start(Math.max(1, config.eventLoops() / 2)),
-                    EventLoops.start(config.eventLoops()),
-                    1,
-                    InstantSource.system());
-        }
-
-        /** One node's share of the heap. */
-        long heapBytes() {
-            return Runtime.getRuntime().maxMemory() / nodes;
-        }
-    }
-
     private Serving(
             NodeConfig config,
             Discovery.Found found,
             Optional<Certificates> certificates,
-            Shared shared,
+            SharedResources shared,
             Observability observability)
             throws IOException, StoreException {
         this.config = config;
@@ -296,7 +251,7 @@ public final class Serving implements AutoCloseable {
             NodeConfig config,
             Discovery.Found found,
             Optional<Certificates> certificates,
-            Shared shared,
+            SharedResources shared,
             Observability observability)
             throws IOException, StoreException {
         return new Serving(config, found, certificates, shared, observability);
@@ -551,7 +506,7 @@ public final class Serving implements AutoCloseable {
     }
 
     /**
-     * Drains the queue's deliveries and then the clients' requests, each for at most {@code timeouts.shutdown}.
+     * Drains the queue's deliveries and then the clients' requests, together within {@code timeouts.shutdown}.
      * Then transfers leadership and closes all components in reverse order.
      */
     @Override
@@ -561,8 +516,11 @@ public final class Serving implements AutoCloseable {
             // No replica is started or dropped from here on.
             metadata.close();
             // The replicas are closed even if this fails.
-            closeQuietly(queue.deliveries()::drain);
-            closeQuietly(this::drainRequests);
+            long nanos = config.timeouts().shutdown().toNanos();
+            long deadlineNanos = System.nanoTime() + nanos;
+            // The last quarter is kept for the clients.
+            closeQuietly(() -> queue.deliveries().drain(deadlineNanos - nanos / 4));
+            closeQuietly(() -> drainRequests(deadlineNanos));
         }
         while (!components.isEmpty()) {
             closeQuietly(components.pop());
@@ -570,11 +528,12 @@ public final class Serving implements AutoCloseable {
         channels.close();
     }
 
-    private void drainRequests() {
+    private void drainRequests(long deadlineNanos) {
         resp.stopReading();
         rest.stopReading();
+        long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         try {
-            if (!router.sessions().awaitAnswers(config.timeouts().shutdown().toMillis())) {
+            if (!router.sessions().awaitAnswers(millis)) {
                 LOG.warn(
                         "stopping with requests unanswered after {}",
                         config.timeouts().shutdown());

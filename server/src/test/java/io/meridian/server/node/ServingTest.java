@@ -34,7 +34,7 @@ final class ServingTest {
             String yaml = Configs.singleNode("us-1", data).replace("peer: \"127.0.0.1:0", port);
             NodeConfig config =
                     ConfigLoader.parse("node.yaml", yaml, folder, Map.of()).config();
-            Serving.Shared shared = Serving.Shared.of(config);
+            SharedResources shared = SharedResources.of(config);
             try {
                 assertThatIOException()
                         .isThrownBy(() -> Serving.start(

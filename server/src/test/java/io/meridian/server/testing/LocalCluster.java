@@ -11,6 +11,7 @@ import io.meridian.server.demo.FreePorts;
 import io.meridian.server.node.EventLoops;
 import io.meridian.server.node.Node;
 import io.meridian.server.node.Serving;
+import io.meridian.server.node.SharedResources;
 import io.meridian.server.node.StartException;
 import io.meridian.server.tls.Certificates;
 import io.meridian.store.Replica;
@@ -143,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
                     name,
                     Node.start(
                             config,
-                            Optional.of(new Serving.Shared(
+                            Optional.of(new SharedResources(
                                     addressBook,
                                     listeningPorts,
                                     delay(),
