@@ -159,7 +159,8 @@ final class QueueRelocationIT {
                                 .getLast())
                         .contains("msg_");
             }
-            String schedule = old.post("/v2/schedules/" + receiver.url("/tick"), "", "Upstash-Cron", "@yearly").json()
+            String schedule = old.post("/v2/schedules/" + receiver.url("/tick"), "", "Upstash-Cron", "@yearly")
+                    .json()
                     .get("scheduleId")
                     .asText();
             old.delete("/v2/schedules/" + schedule).ok();

@@ -28,7 +28,7 @@ public record Delivery(
         long bodyBytes,
         Supplier<Bytes> body,
         boolean needsResponseBody) {
-    /** This much of each body is not charged, because the limit on requests already bounds it. */
+    /** This much of each built body is not charged, because the limit on requests already bounds it. */
     private static final long FREE_BYTES = 16 << 10;
 
     /** Reads what to send; empty if the claim has ended or its message was canceled. */
@@ -39,14 +39,14 @@ public record Delivery(
                 .map(stored -> prepare(queue, stored, claim));
     }
 
-    /** What the body counts against a dispatcher's limit on bytes. */
+    /** What the body counts against a dispatcher's limit on bytes. A stored one is free, because it is not copied. */
     public long chargedBytes() {
-        return charged(bodyBytes);
+        return charged(bodyBytes - message.spec().body().length());
     }
 
     /** The same for a message that is not claimed yet. */
     static long chargedBytesOf(QueueState queue, StoredMessage stored) {
-        long bytes = stored.spec().body().length();
+        long bytes = 0;
         for (QueueExtension extension : queue.extensions()) {
             bytes += extension.addedBodyBytes(queue, stored);
         }

@@ -82,16 +82,20 @@ public final class Lanes {
                 && tables.first(QueueTables.TURNS, Key.ROOT).isPresent();
     }
 
-    /** The first message of the lane whose turn it is. It stays there until it is started or removed. */
-    StoredMessage next() {
-        String name = tables.first(QueueTables.TURNS, Key.ROOT).orElseThrow().value();
+    /** The first turn from this key on, with the name of its lane. */
+    Optional<Tables.Row<String>> turnFrom(Key from) {
+        return tables.ascending(QueueTables.TURNS, from, Key.ROOT.end()).findFirst();
+    }
+
+    /** The first message of a lane that has a turn. It stays there until it is started or removed. */
+    StoredMessage firstOf(String name) {
         return queue.messages()
                 .get(tables.first(QueueTables.LANE_LINES, Key.of(name))
                         .orElseThrow()
                         .value());
     }
 
-    /** Counts the message that {@link #next} returned as active, and passes the turn on. */
+    /** Counts the message that {@link #firstOf} returned as active, and passes the turn on. */
     void start(StoredMessage stored) {
         Lane lane = of(stored.spec());
         tables.remove(

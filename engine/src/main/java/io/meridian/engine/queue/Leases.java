@@ -32,6 +32,9 @@ final class Leases {
 
     private static final long POSTPONED_MILLIS = 1_000;
 
+    /** How many lanes one operation passes over because their next bodies do not fit. */
+    private static final int SKIPS_MAX = 256;
+
     private final QueueState queue;
     private final Tables tables;
     private final long holder;
@@ -72,12 +75,24 @@ final class Leases {
         }
     }
 
-    /** Claims ready messages in the order of their lanes' turns. Those that must wait after all count as claims. */
+    /**
+     * Claims ready messages in the order of their lanes' turns. A postponed or dropped message counts towards {@code
+     * claimsMax}. A lane whose next body does not fit keeps its turn, and only bodies that are free overtake it.
+     */
     Claimed claim(int claimsMax, long bytesMax) {
         List<Claim> claims = new ArrayList<>();
         long bytesLeft = bytesMax;
-        for (int i = 0; i < claimsMax && queue.lanes().hasClaimable(); i++) {
-            StoredMessage stored = queue.lanes().next();
+        long neededBytes = 0;
+        int skips = 0;
+        Key from = Key.ROOT;
+        for (int i = 0;
+                i - skips < claimsMax && skips < SKIPS_MAX && queue.lanes().hasClaimable();
+                i++) {
+            Tables.Row<String> turn = queue.lanes().turnFrom(from).orElse(null);
+            if (turn == null) {
+                break;
+            }
+            StoredMessage stored = queue.lanes().firstOf(turn.value());
             if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
                 // A millisecond per message, or a large backlog would keep the group busy with postponing it.
                 postpone(stored, Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX));
@@ -88,12 +103,16 @@ final class Leases {
             }
             long bytes = Delivery.chargedBytesOf(queue, stored);
             if (bytes > bytesLeft) {
-                return new Claimed(claims, bytes);
+                neededBytes = skips == 0 ? bytes : neededBytes;
+                bytesLeft = 0;
+                skips++;
+                from = turn.key().next();
+                continue;
             }
             bytesLeft -= bytes;
             claims.add(start(stored));
         }
-        return new Claimed(claims, 0);
+        return new Claimed(claims, neededBytes);
     }
 
     /** Takes a message out of its lane if an extension does not want it sent now. */

@@ -30,6 +30,7 @@ public final class Reports {
                 .field("header", answer.headers())
                 .name("body")
                 .base64(answer.status() == 0 ? Bytes.of(answer.error()) : answer.body())
+                .flag("bodyTruncated", answer.isBodyCut())
                 .field("retried", source.progress().retried())
                 .field("maxRetries", target.retries())
                 .field("sourceMessageId", message.id())
@@ -38,6 +39,9 @@ public final class Reports {
                 .field("sourceHeader", target.headers())
                 .name("sourceBody")
                 .base64(sourceBody)
+                .flag(
+                        "sourceBodyTruncated",
+                        sourceBody.length() < source.spec().body().length())
                 .field("notBefore", message.notBeforeMillis())
                 .field("createdAt", message.createdMillis())
                 .field("callerIP", origin.callerIp())

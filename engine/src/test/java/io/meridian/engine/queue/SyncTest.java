@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
+import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class SyncTest {
     private static final long CRASHING_HOLDER = 1;
-    private static final int FREE_BYTES = 16 << 10;
+
     private static final Optional<Callback> CALLBACK =
             Optional.of(new Callback(Target.of("https://example.com/callback"), 0));
 
@@ -49,23 +50,19 @@ class SyncTest {
     }
 
     @Test
-    void claimsStopAtTheFirstBodyThatExceedsTheLimit() {
-        queue.publish(spec("x".repeat(FREE_BYTES)));
-        queue.publish(spec("x".repeat(FREE_BYTES + 100)));
-        queue.publish(spec("x".repeat(FREE_BYTES + 50)));
+    void storedBodiesAreNotCharged() {
+        queue.publish(spec("x".repeat(1 << 20)));
 
-        Sync.Result none = claimBytes(1, 0);
-        assertThat(none.claims()).hasSize(1);
-        assertThat(none.neededBytes()).isEqualTo(100);
-        assertThat(claimBytes(2, 99).claims()).isEmpty();
+        assertThat(claimBytes(1, 0).claims()).hasSize(1);
+    }
 
-        Sync.Result some = claimBytes(3, 149);
-        assertThat(some.claims()).hasSize(1);
-        assertThat(some.neededBytes()).isEqualTo(50);
+    @Test
+    void oneHostHasOneLaneHoweverItIsWritten() {
+        for (String host : List.of("example.com", "EXAMPLE.com:443", "example.com.")) {
+            queue.publish(MessageSpec.of(Target.of("https://" + host), Bytes.EMPTY));
+        }
 
-        Sync.Result rest = claimBytes(4, 50);
-        assertThat(rest.claims()).hasSize(1);
-        assertThat(rest.neededBytes()).isZero();
+        assertThat(queue.state().tables().rows(QueueTables.LANES, Key.ROOT)).hasSize(1);
     }
 
     private Sync.Result claimBytes(long sequence, long bytesMax) {
@@ -152,7 +149,9 @@ class SyncTest {
 
         queue.respond(delivery, new Answer(200, List.of(), Bytes.of(large), ""));
 
-        assertThat(queue.claim().getFirst().bodyBytes()).isLessThan(4L * Answer.EXCERPT_BYTES);
+        assertThat(queue.claim().getFirst().body().get().toString())
+                .hasSizeLessThan(4 * Answer.EXCERPT_BYTES)
+                .contains("\"bodyTruncated\":true", "\"sourceBodyTruncated\":true");
     }
 
     @Test

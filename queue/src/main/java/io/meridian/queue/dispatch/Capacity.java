@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+
 /**
  * Shares a node's requests and their bytes between databases.
  *
@@ -18,6 +22,8 @@ final class Capacity {
     private final long bytesMax;
     private int requestsUsed;
     private long bytesUsed;
+    /** The databases that hold no bytes and wait for some, oldest first, with how many each needs. */
+    private final SequencedMap<Share, Long> waiting = new LinkedHashMap<>();
 
     Capacity(int requestsMax, long bytesMax) {
         this.requestsMax = requestsMax;
@@ -44,13 +50,36 @@ final class Capacity {
          * @param neededBytes the size of its next message, which may exceed its share if it holds no other
          */
         long freeBytes(long neededBytes) {
-            long shared = Math.max(0, Math.min(bytesMax / BYTE_SHARES - bytes, bytesMax / 2 - bytesUsed));
+            Map.Entry<Share, Long> first = waiting.firstEntry();
+            long taken = bytesUsed + (first == null || first.getKey().equals(this) ? 0 : first.getValue());
+            long shared = Math.max(0, Math.min(bytesMax / BYTE_SHARES - bytes, bytesMax / 2 - taken));
             // One message may exceed even the node's limit, or a small heap could never send it.
-            boolean fitsAlone = bytes == 0 && (bytesUsed + neededBytes <= bytesMax || bytesUsed <= bytesMax / 2);
+            boolean fitsAlone = bytes == 0 && (taken + neededBytes <= bytesMax || taken <= bytesMax / 2);
             return fitsAlone ? Math.max(shared, neededBytes) : shared;
         }
 
+        /**
+         * Waits for bytes that other databases hold, so that those cannot take them again first.
+         *
+         * @param neededBytes 0 to stop waiting
+         */
+        void awaitBytes(long neededBytes) {
+            if (neededBytes == 0 || bytes > 0) {
+                waiting.remove(this);
+            } else if (freeBytes(neededBytes) < neededBytes) {
+                waiting.put(this, neededBytes);
+            }
+        }
+
+        /** Whether another database waits for the bytes that this one holds. */
+        boolean isInTheWay() {
+            return bytes > 0 && !waiting.isEmpty();
+        }
+
         void acquire(int moreRequests, long moreBytes) {
+            if (moreBytes > 0) {
+                waiting.remove(this);
+            }
             requests += moreRequests;
             bytes += moreBytes;
             requestsUsed += moreRequests;

@@ -118,6 +118,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             node.stats.abandonedLeases.incrementAndGet();
             requests.abortAll();
         }
+        requests.failSlowBodiesIfInTheWay();
         advance();
     }
 
@@ -127,6 +128,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
         Replica leader = outbox.localLeader().orElse(null);
         isDue &= leader != null && node.mayClaim;
+        demand.awaitBytes(isDue && mayClaim());
         if (!mustReport() && !wantsAlarms()) {
             if (isDue && !requests.hasRunning() && !demand.hasRequest()) {
                 node.awaitRequest(advance);
@@ -187,6 +189,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         if (++failures == FAILURES_UNTIL_WARNING) {
             LOG.warn("database {}: its messages are waiting: {}", database.name(), reason);
         }
+        demand.awaitBytes(false);
         Backoff backoff = requests.isEmpty() ? WITHOUT_CLAIMS : WITH_CLAIMS;
         var _ = node.loop.schedule(backoff.delayNanos(failures - 1, 0), () -> {
             node.outboxOf(database).ifPresent(main -> outbox = main);
@@ -227,6 +230,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** Stops for good, because the database is gone. */
     void close() {
         isClosed = true;
+        demand.awaitBytes(false);
         requests.discard();
     }
 

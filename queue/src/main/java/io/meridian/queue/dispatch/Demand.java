@@ -39,6 +39,11 @@ final class Demand {
         return hasRequest() && share.freeBytes(neededBytes) >= neededBytes;
     }
 
+    /** Takes or gives up a place among the databases that wait for bytes. */
+    void awaitBytes(boolean wantsToClaim) {
+        share.awaitBytes(wantsToClaim && hasRequest() ? neededBytes : 0);
+    }
+
     Grant reserve() {
         Grant grant = new Grant(
                 Math.min(requests, share.freeRequests()),

@@ -11,11 +11,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** One database's claims on this node, from the start of each request until its attempt has been reported. */
 final class Requests {
     /** About what an attempt takes in the log besides the response. */
     private static final long ATTEMPT_BYTES = 48;
+
+    /** While another database waits for its bytes, a body gets this long, plus the time that it takes at this rate. */
+    private static final long SLOW_BODY_MILLIS = 5_000;
+
+    private static final long SLOW_BYTES_PER_MILLI = 4 << 10;
 
     private final DispatchLoop loop;
     private final Capacity.Share share;
@@ -31,8 +37,9 @@ final class Requests {
 
     private static final class Running {
         final Sending sending;
-        final boolean hasFollowUp;
-        final long bodyBytes;
+        /** How much of the body a callback's report may copy. */
+        final long copiedBytes;
+
         final long startNanos = System.nanoTime();
 
         /** The body's bytes in the database's share, until the body has been written. */
@@ -40,8 +47,7 @@ final class Requests {
 
         Running(Delivery delivery, Sending sending) {
             this.sending = sending;
-            this.hasFollowUp = delivery.message().spec().hasFollowUp();
-            this.bodyBytes = delivery.bodyBytes();
+            this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
             this.chargedBytes = delivery.chargedBytes();
         }
     }
@@ -84,20 +90,8 @@ final class Requests {
         request.chargedBytes = 0;
         stats.inFlight.decrementAndGet();
         stats.duration().add(System.nanoTime() - request.startNanos);
-        if (request.hasFollowUp) {
-            finish(attempt, request.bodyBytes, request.sending::release);
-        } else {
-            finish(withKeptAnswer(attempt), 0, request.sending::release);
-        }
+        finish(attempt, request.copiedBytes, request.sending::release);
         onRelease.run();
-    }
-
-    /** Leaves out what the queue would not store for a message without callbacks. */
-    private static Attempt withKeptAnswer(Attempt attempt) {
-        Answer kept = attempt.verdict() == Attempt.Verdict.DELIVERED
-                ? attempt.answer().withoutContent()
-                : attempt.answer().excerpt();
-        return new Attempt(attempt.claim(), attempt.verdict(), attempt.retryDelayMillis(), kept);
     }
 
     /** Adds the result of a claim for which no request was started. */
@@ -181,6 +175,20 @@ final class Requests {
         Running request = running.get(claim);
         if (request != null) {
             request.sending.abort();
+        }
+    }
+
+    /** Keeps a receiver that reads slowly from holding the node's bytes until its timeout. */
+    void failSlowBodiesIfInTheWay() {
+        if (!share.isInTheWay()) {
+            return;
+        }
+        for (Running request : running.values()) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - request.startNanos);
+            if (request.chargedBytes > 0 && millis > SLOW_BODY_MILLIS + request.chargedBytes / SLOW_BYTES_PER_MILLI) {
+                request.sending.failUnlessWritten(
+                        "the receiver read the request too slowly while the node was short of memory");
+            }
         }
     }
 

@@ -28,6 +28,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     static final int HEADER_BYTES_MAX = 32 << 10;
 
     private static final int CHUNK_BYTES = 64 << 10;
+    /** Each request in flight may hold a copy of this much of its body. It is the size of a TLS record. */
+    private static final int WRITE_BYTES = 16 << 10;
     /** Busy connections are replaced too, so that deliveries follow a change in DNS. */
     private static final long LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** A close that crossed the request arrives within a round trip. This leaves room for a retransmission. */
@@ -109,7 +111,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Writes one chunk, and the next when the socket has taken it, so that a slow reader holds only one copy. */
     private void write(Bytes prefix, Bytes body) {
-        int length = Math.min(body.length(), CHUNK_BYTES);
+        int length = Math.min(body.length(), WRITE_BYTES);
         ByteBuf chunk = channel.alloc()
                 .ioBuffer(prefix.length() + length)
                 .writeBytes(prefix.array(), prefix.offset(), prefix.length())

@@ -99,6 +99,15 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         loop.tryExecute(this::abortNow);
     }
 
+    @Override
+    public void failUnlessWritten(String error) {
+        loop.tryExecute(() -> proceed(() -> {
+            if (connection == null || !connection.isWritten()) {
+                cut(error);
+            }
+        }));
+    }
+
     void abortNow() {
         proceed(() -> finish(isDecidedByStatus() ? verdict() : Attempt.returned(delivery.claim(), 0)));
     }
@@ -204,6 +213,7 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
             current.setReading(reservation.resize(body.memoryBytes()));
         }
         if (content instanceof LastHttpContent) {
+            body.end();
             Attempt result = verdict();
             if (HttpUtil.isKeepAlive(head)) {
                 connection = null;
@@ -289,18 +299,27 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         finish(isDecidedByStatus() ? verdict() : Verdicts.failed(delivery, error));
     }
 
-    /** A workflow takes the body of a call's response as the step's result, so a part of it will not do. */
     private boolean isDecidedByStatus() {
-        return response != null
-                && delivery.message()
-                        .spec()
-                        .workflow()
-                        .filter(link -> link.role() == WorkflowLink.Role.CALL)
-                        .isEmpty();
+        return response != null && !isCall();
+    }
+
+    /** A workflow takes the body of a call's response as the step's result, so a part of it will not do. */
+    private boolean isCall() {
+        return delivery.message()
+                .spec()
+                .workflow()
+                .filter(link -> link.role() == WorkflowLink.Role.CALL)
+                .isPresent();
     }
 
     private Attempt verdict() {
-        return Verdicts.ofResponse(delivery, requireNonNull(response), body.content(), nowMillis());
+        Attempt result = Verdicts.ofResponse(delivery, requireNonNull(response), body, nowMillis());
+        if (isCall() && body.isOverLimit() && result.verdict() == Attempt.Verdict.DELIVERED) {
+            return Verdicts.refused(
+                    delivery,
+                    "the response's body is longer than " + policy.limits().messageBytes() + " bytes");
+        }
+        return result;
     }
 
     @Override

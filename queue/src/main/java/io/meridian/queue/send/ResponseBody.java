@@ -15,6 +15,7 @@ final class ResponseBody {
     private byte[] kept = Bytes.EMPTY.array();
     private int length;
     private long receivedBytes;
+    private boolean hasEnded;
 
     private ResponseBody(int keptBytesMax) {
         this.keptBytesMax = keptBytesMax;
@@ -36,6 +37,19 @@ final class ResponseBody {
         }
         content.getBytes(content.readerIndex(), kept, length, taken);
         length += taken;
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+
+    /** Whether all of the body has arrived and is kept. */
+    boolean isWhole() {
+        return hasEnded && !isOverLimit();
+    }
+
+    boolean isOverLimit() {
+        return receivedBytes > keptBytesMax;
     }
 
     /** Whether further reading is useless. */

@@ -83,5 +83,8 @@ public final class Sender implements AutoCloseable {
 
         @Override
         public void abort() {}
+
+        @Override
+        public void failUnlessWritten(String error) {}
     }
 }

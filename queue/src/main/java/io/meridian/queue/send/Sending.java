@@ -17,4 +17,7 @@ public interface Sending {
 
     /** Ends the attempt as returned, unless the response's status has arrived already and decides it. Idempotent. */
     void abort();
+
+    /** Ends the attempt with this error, unless the whole request has been written. */
+    void failUnlessWritten(String error);
 }

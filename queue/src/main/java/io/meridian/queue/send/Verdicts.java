@@ -19,7 +19,7 @@ final class Verdicts {
 
     private Verdicts() {}
 
-    static Attempt ofResponse(Delivery delivery, HttpResponse response, Bytes body, long nowMillis) {
+    static Attempt ofResponse(Delivery delivery, HttpResponse response, ResponseBody body, long nowMillis) {
         int status = response.status().code();
         boolean isSuccess = status / 100 == 2;
         boolean isNeeded =
@@ -31,7 +31,7 @@ final class Verdicts {
         HttpHeaders headers = response.headers();
         List<Header> lines = new ArrayList<>(headers.size());
         headers.forEach(line -> lines.add(new Header(line.getKey(), line.getValue())));
-        Answer whole = new Answer(status, lines, body, "");
+        Answer whole = new Answer(status, lines, body.content(), "", !body.isWhole());
         Answer answer = isNeeded ? whole : whole.excerpt();
         if (status == NON_RETRYABLE_STATUS && headers.contains("Upstash-NonRetryable-Error", "true", true)) {
             return new Attempt(delivery.claim(), Verdict.FATAL, 0, answer);
@@ -48,7 +48,7 @@ final class Verdicts {
         return new Attempt(delivery.claim(), Verdict.RETRYABLE, backOffMillis(delivery), Answer.ofError(error));
     }
 
-    /** An attempt that was not made, and that a retry would not make either. */
+    /** An attempt that a retry would not help. */
     static Attempt refused(Delivery delivery, String error) {
         return new Attempt(delivery.claim(), Verdict.FATAL, 0, Answer.ofError(error));
     }

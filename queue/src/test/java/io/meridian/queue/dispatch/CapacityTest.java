@@ -68,4 +68,21 @@ class CapacityTest {
 
         assertThat(capacity.newShare().freeBytes(2 * BYTES)).isZero();
     }
+
+    @Test
+    void freedBytesGoToTheDatabaseThatHasWaited() {
+        Capacity.Share holder = capacity.newShare();
+        Capacity.Share waiter = capacity.newShare();
+        holder.acquire(1, BYTES);
+        assertThat(holder.isInTheWay()).isFalse();
+
+        waiter.awaitBytes(BYTES);
+        assertThat(holder.isInTheWay()).isTrue();
+        holder.release(1, BYTES);
+
+        assertThat(holder.freeBytes(BYTES)).isZero();
+        assertThat(waiter.freeBytes(BYTES)).isEqualTo(BYTES);
+        waiter.awaitBytes(0);
+        assertThat(holder.freeBytes(BYTES)).isEqualTo(BYTES);
+    }
 }

@@ -236,6 +236,21 @@ final class ConnectionTest {
     }
 
     @Test
+    void anUnreadRequestCanBeFailed() throws Exception {
+        CountDownLatch done = new CountDownLatch(1);
+        ScriptedReceiver receiver = fixture.receiver(_ -> done.await());
+        Sending unread = fixture.start(
+                "main", delivery(message(receiver.url()).withBody(Bytes.of(new byte[20 << 20])), 0, false));
+
+        unread.failUnlessWritten("too slow");
+
+        Attempt attempt = await(unread);
+        done.countDown();
+        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.answer().error()).isEqualTo("too slow");
+    }
+
+    @Test
     void abortAndCloseReturnTheMessage() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().awaitClose());
         Sending aborted = fixture.start("main", delivery(message(receiver.url()), 0, false));

@@ -42,6 +42,7 @@ final class ResponseTest {
             Attempt attempt = answeredBy(response);
             assertThat(attempt.verdict()).as(response).isEqualTo(Verdict.DELIVERED);
             assertThat(attempt.answer().body()).as(response).hasToString("ok");
+            assertThat(attempt.answer().isBodyCut()).as(response).isFalse();
         }
     }
 
@@ -104,6 +105,7 @@ final class ResponseTest {
                 .isEqualTo(Verdict.DELIVERED);
         Attempt whole = fixture.send(receiver.url());
         assertThat(whole.verdict()).isEqualTo(Verdict.DELIVERED);
+        assertThat(whole.answer().isBodyCut()).isTrue();
         assertThat(whole.answer().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
         assertThat(List.of(receiver.ended.take(), receiver.ended.take())).containsExactlyInAnyOrder(1, 2);
     }
@@ -121,7 +123,9 @@ final class ResponseTest {
     @Test
     void aBrokenBodyFailsOnlyTheCallOfAWorkflow() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().write(CHUNKED + "1\r\no\r\n"));
-        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+        Attempt plain = fixture.send(receiver.url());
+        assertThat(plain.verdict()).isEqualTo(Verdict.DELIVERED);
+        assertThat(plain.answer().isBodyCut()).isTrue();
         MessageSpec call = message(receiver.url()).withWorkflow(new WorkflowLink(1, WorkflowLink.Role.CALL, 1));
         assertThat(fixture.send(call).verdict()).isEqualTo(Verdict.RETRYABLE);
     }
@@ -204,5 +208,18 @@ final class ResponseTest {
     private Attempt answeredBy(String response) throws Exception {
         return fixture.send(
                 fixture.receiver(peer -> peer.read().write(response)).url());
+    }
+
+    @Test
+    void aResponseAboveTheLimitFailsTheCallOfAWorkflow() throws Exception {
+        int length = QueueLimits.INITIAL.messageBytes() + 1;
+        ScriptedReceiver receiver = fixture.receiver(
+                always("HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length)));
+
+        Attempt attempt =
+                fixture.send(message(receiver.url()).withWorkflow(new WorkflowLink(1, WorkflowLink.Role.CALL, 1)));
+
+        assertThat(attempt.verdict()).isEqualTo(Verdict.FATAL);
+        assertThat(attempt.answer().error()).contains("longer than");
     }
 }

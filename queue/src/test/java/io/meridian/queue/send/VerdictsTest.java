@@ -5,7 +5,6 @@ import static io.meridian.queue.send.SenderFixture.delivery;
 import static io.meridian.queue.send.SenderFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Attempt.Verdict;
@@ -79,7 +78,7 @@ final class VerdictsTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             response.headers().add(namesAndValues[i], namesAndValues[i + 1]);
         }
-        return Verdicts.ofResponse(retry("pow(2, retried) * 1000", 2), response, Bytes.EMPTY, NOW_MILLIS);
+        return Verdicts.ofResponse(retry("pow(2, retried) * 1000", 2), response, ResponseBody.excerpt(), NOW_MILLIS);
     }
 
     private static Delivery retry(String expression, int retried) {

@@ -10,12 +10,18 @@ import java.util.List;
  *
  * @param status 0 if there was no response
  * @param error why there was none, or why it counts as a failure regardless of its status
+ * @param isBodyCut whether the body is only the start of the response's
  */
-public record Answer(int status, List<Header> headers, Bytes body, String error) {
+public record Answer(int status, List<Header> headers, Bytes body, String error, boolean isBodyCut) {
     /** How much of the body, and of the headers, the log and a dead letter keep. */
     public static final int EXCERPT_BYTES = 2 << 10;
 
     public static final Answer NONE = ofError("");
+
+    /** An answer with its whole body. */
+    public Answer(int status, List<Header> headers, Bytes body, String error) {
+        this(status, headers, body, error, false);
+    }
 
     public static Answer ofError(String error) {
         return new Answer(0, List.of(), Bytes.EMPTY, error);
@@ -31,7 +37,12 @@ public record Answer(int status, List<Header> headers, Bytes body, String error)
                 kept.add(header);
             }
         }
-        return new Answer(status, kept, body.slice(0, Math.min(body.length(), EXCERPT_BYTES)), error);
+        return new Answer(
+                status,
+                kept,
+                body.slice(0, Math.min(body.length(), EXCERPT_BYTES)),
+                error,
+                isBodyCut || body.length() > EXCERPT_BYTES);
     }
 
     public Answer withoutContent() {

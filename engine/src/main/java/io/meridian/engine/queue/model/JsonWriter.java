@@ -63,6 +63,11 @@ public final class JsonWriter {
         return name(name).raw(Bytes.of(Long.toString(number)));
     }
 
+    /** Writes a field only if it is true. */
+    public JsonWriter flag(String name, boolean isSet) {
+        return isSet ? name(name).raw(Bytes.of("true")) : this;
+    }
+
     /** Writes a field unless its text is empty. */
     public JsonWriter field(String name, String text) {
         return text.isEmpty() ? this : name(name).text(text);

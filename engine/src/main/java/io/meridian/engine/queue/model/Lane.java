@@ -33,7 +33,7 @@ public record Lane(
     public static String nameOf(MessageSpec spec) {
         return spec.flowControl()
                 .map(flow -> FLOW + flow.key())
-                .orElseGet(() -> HOST + spec.target().authority());
+                .orElseGet(() -> HOST + spec.target().hostAndPort());
     }
 
     /** The empty lane of a message. */

@@ -47,6 +47,21 @@ public record Target(
         return url.substring(start, end).toLowerCase(Locale.ROOT);
     }
 
+    /** The host and port, which are the same however the URL spells them. It is cheaper than {@link DestinationUrl}. */
+    String hostAndPort() {
+        String authority = authority();
+        int colon = authority.lastIndexOf(':');
+        boolean hasPort = colon > authority.lastIndexOf(']');
+        String host = hasPort ? authority.substring(0, colon) : authority;
+        String defaultPort = url.indexOf("://") == "https".length() ? "443" : "80";
+        int digits = colon + 1;
+        while (hasPort && authority.startsWith("0", digits)) {
+            digits++;
+        }
+        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host) + ":"
+                + (hasPort ? authority.substring(digits) : defaultPort);
+    }
+
     public Target withUrl(String other) {
         return new Target(other, method, headers, timeoutMillis, retries, retryDelay);
     }
