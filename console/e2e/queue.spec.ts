@@ -30,7 +30,7 @@ test("a message is published once, waits, and is delivered on request", async ({
   ]);
 });
 
-test("a failed run shows its error, and resumes with its results", async ({ page, queue }) => {
+test("a failed run shows its error, and resumes with its results @long", async ({ page, queue }) => {
   let charges = 0;
   let isBroken = true;
   queue.serve("/order", async (context) => {
@@ -70,15 +70,13 @@ test("the timeline shows every kind of step @long", async ({ page, queue }) => {
     await context.run("notify-warehouse", work(180, { ticket: 88 }));
     await context.waitForEvent("wait-for-pickup", "pickup-17", { timeout: "1d" });
   });
-  await queue
-    .workflows()
-    .trigger({
-      url: queue.url("/order"),
-      workflowRunId: "order-17",
-      body: { order: 17 },
-      retryDelay: "400",
-      label: "checkout",
-    });
+  await queue.workflows().trigger({
+    url: queue.url("/order"),
+    workflowRunId: "order-17",
+    body: { order: 17 },
+    retryDelay: "400",
+    label: "checkout",
+  });
   await queue.open("workflows");
   await page.getByRole("link", { name: "wfr_order-17" }).click();
 
@@ -259,6 +257,9 @@ test("FIFO queues, keys and groups are managed, and a read-only key only sees th
     /shops/,
   ]);
   await expect(page.getByRole("main").getByRole("button")).toHaveCount(0);
+  await section(page, "Overview");
+  const user = await api("GET", `/qstash/user/${database.id}`);
+  expect(await copy(page, "the .env file")).toBe(`QSTASH_URL=${user.qstash_url}\nQSTASH_TOKEN=${user.read_only_token}`);
   await section(page, "Messages");
   await expect(rows(page, "Messages")).toHaveCount(2);
   await expect(page.getByRole("main").getByRole("button")).toHaveCount(0);

@@ -107,7 +107,7 @@ test("a user gets a working token, and is edited and deleted", async ({ page, da
   expect(await run(token, "SET", "é[1]:a", "1")).toContain("OK");
   expect(await run(token, "SET", "é1:a", "1")).toContain("NOPERM");
   await page.reload();
-  await expect(page.getByRole("rowheader")).toHaveCount(3);
+  await expect(page.getByRole("rowheader")).toHaveCount(4);
   await screenshots(page, "settings-users");
 
   await button(page, "Edit <b>café").click();
@@ -135,7 +135,7 @@ test("a user gets a working token, and is edited and deleted", async ({ page, da
   expect(await run(replaced, "GET", "é[1]:a")).toContain('"1"');
   await button(page, "Delete <b>café").click();
   await confirm(page, "Delete");
-  await expect(page.getByRole("rowheader")).toHaveCount(2);
+  await expect(page.getByRole("rowheader")).toHaveCount(3);
   expect(await run(replaced, "PING")).toContain("WRONGPASS");
 });
 

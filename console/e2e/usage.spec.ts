@@ -9,6 +9,7 @@ test("usage shows the requests of real clients", async ({ page, database }) => {
   await expect(page.getByRole("row", { name: /^Total/ }).getByRole("cell")).toHaveText([
     "4",
     "1",
+    "0",
     /B$/,
     /B·h$/,
     /USD$/,

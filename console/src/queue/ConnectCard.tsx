@@ -4,7 +4,8 @@ import { RotateCw } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { useCaller } from "../api/caller";
 import { useDatabase } from "../api/database";
-import { issuedTokens, secretsQuery } from "../api/secrets";
+import { api } from "../api/http";
+import { issuedTokens } from "../api/secrets";
 import { useSession } from "../api/session";
 import { CodeBlock } from "../connect/CodeBlock";
 import "../connect/connect.css";
@@ -19,18 +20,35 @@ import { useQueue, useQueueKey } from "./QueueClient";
 import { SNIPPETS } from "./snippets";
 import type { SigningKeys } from "./types";
 
-/** The token that the caller may see. A created database's is in QStash's form, which a workflow's webhooks need. */
+/** In the result of `GET /v2/qstash/user/{id}`. Each is absent if the node cannot or may not show it. */
+interface QueueTokens {
+  token?: string;
+  read_only_token?: string;
+}
+
+const REFRESH_MILLIS = 15_000;
+
+/** Gives an issued token QStash's form, which a workflow's webhooks need. */
+function wrapped(databaseId: string, token?: string): string | undefined {
+  const isIssued = /^(mdb|mrt)_/.test(token ?? "");
+  return isIssued ? toBase64(fromText(JSON.stringify({ UserID: databaseId, Password: token }))) : token;
+}
+
+/** The token that the caller may see. It is polled, so that nobody copies one that someone else has rotated. */
 function useToken(): { token?: string; isPending: boolean } {
   const { database_id: id, configured } = useDatabase();
   const ownToken = useSession().token;
   const isOwnToken = useCaller().database_id !== undefined;
-  const { data, isLoading } = useQuery({ ...secretsQuery(id), enabled: !isOwnToken });
-  const token = isOwnToken ? ownToken : (data?.rest_token ?? issuedTokens(id).read()?.rest_token);
-  const isWrapped = !configured && /^(mdb|mrt)_/.test(token ?? "");
-  return {
-    token: isWrapped ? toBase64(fromText(JSON.stringify({ UserID: id, Password: token }))) : token,
-    isPending: isLoading,
-  };
+  const { data, isLoading } = useQuery({
+    queryKey: [...useQueueKey(), "tokens"],
+    queryFn: ({ signal }) => api<QueueTokens>(`/qstash/user/${encodeURIComponent(id)}`, { signal }),
+    enabled: !isOwnToken,
+    refetchInterval: REFRESH_MILLIS,
+    gcTime: 0,
+  });
+  const known = isOwnToken ? ownToken : issuedTokens(id).read()?.rest_token;
+  const token = data?.token ?? data?.read_only_token ?? (configured ? known : wrapped(id, known));
+  return { token, isPending: isLoading };
 }
 
 function RotateButton({ keys }: { keys: SigningKeys }): ReactNode {

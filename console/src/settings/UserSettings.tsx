@@ -23,6 +23,7 @@ const RULES_SHOWN = 300;
 const BUILT_IN = new Map([
   ["default", "Standard token"],
   ["default_ro", "Read-only token"],
+  ["queue_ro", "Read-only queue token"],
 ]);
 
 const ACTIONS = [

@@ -11,13 +11,25 @@ import { EmptyState, QueryView } from "../ui/states";
 import { formatMoney } from "./statistics";
 
 interface Line {
-  usage: { read_requests: number; write_requests: number; bandwidth_bytes: number; byte_hours: number };
+  usage: {
+    read_requests: number;
+    write_requests: number;
+    messages: number;
+    bandwidth_bytes: number;
+    byte_hours: number;
+  };
   cost?: { total: string };
 }
 
 /** The result of `GET /v2/redis/usage/{id}`. */
 interface MonthUsage extends Line {
-  prices?: { currency: string; per_100k_requests: string; per_gib_bandwidth: string; per_gib_month: string };
+  prices?: {
+    currency: string;
+    per_100k_requests: string;
+    per_100k_messages: string;
+    per_gib_bandwidth: string;
+    per_gib_month: string;
+  };
   days: (Line & { day: string })[];
 }
 
@@ -43,6 +55,7 @@ function Row({ label, line, currency }: { label: string; line: Line; currency?: 
       </th>
       <td className="number">{formatCount(line.usage.read_requests)}</td>
       <td className="number">{formatCount(line.usage.write_requests)}</td>
+      <td className="number">{formatCount(line.usage.messages)}</td>
       <td className="number">{formatBytes(line.usage.bandwidth_bytes)}</td>
       <td className="number">{formatBytes(line.usage.byte_hours)}·h</td>
       {currency && <td className="number">{formatMoney(line.cost?.total ?? 0, currency)}</td>}
@@ -64,7 +77,7 @@ function Days({ month }: { month: MonthUsage }): ReactNode {
       <thead>
         <tr>
           <th>Day (UTC)</th>
-          {["Reads", "Writes", "Bandwidth", "Storage", ...(currency ? ["Cost"] : [])].map((title) => (
+          {["Reads", "Writes", "Messages", "Bandwidth", "Storage", ...(currency ? ["Cost"] : [])].map((title) => (
             <th key={title} className="number">
               {title}
             </th>
@@ -98,7 +111,8 @@ export function DailyUsage(): ReactNode {
       title="Daily usage"
       description={
         prices &&
-        `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ${prices.per_gib_bandwidth} ${prices.currency} per GiB of ` +
+        `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ` +
+          `${prices.per_100k_messages} ${prices.currency} per 100,000 messages, ${prices.per_gib_bandwidth} ${prices.currency} per GiB of ` +
           `bandwidth, ${prices.per_gib_month} ${prices.currency} per GiB stored for a month. ` +
           "Storage is counted in byte-hours."
       }
