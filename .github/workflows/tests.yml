@@ -77,4 +77,4 @@ jobs:
             console/target/demo/data/demo.log
             chaos-tests/target/chaos/*/*.log
             chaos-tests/target/chaos/*/report.txt
-            chaos-tests/target/chaos/*/history.jsonl
+            chaos-tests/target/chaos/*/*.jsonl

@@ -131,6 +131,11 @@ public final class ChaosMain implements Callable<Integer> {
     private boolean hasTenants;
 
     @Option(
+            names = "--queue",
+            description = "Deliver messages, ticks and workflows through faults, moves and a restore. Uses processes.")
+    private boolean hasQueue;
+
+    @Option(
             names = "--round",
             split = ",",
             paramLabel = "ROUND",
@@ -184,6 +189,9 @@ public final class ChaosMain implements Callable<Integer> {
         }
         if (hasTenants) {
             return printReport(tenants());
+        }
+        if (hasQueue) {
+            return printReport(queue());
         }
         checkOptions();
         System.out.println("seed " + seed);
@@ -253,6 +261,19 @@ public final class ChaosMain implements Callable<Integer> {
         try (ProcessCluster cluster = processes(TenantScenario.LAYOUT, Map.of(), folder)) {
             TenantScenario scenario = new TenantScenario(cluster, seed, System.out::println);
             return scenario.run(chosen(scenario.prepareFaults()), Duration.ofMillis((long) (minutes * 60_000)), folder);
+        }
+    }
+
+    private Report queue() throws IOException, InterruptedException {
+        if (!hasOnly("--queue", "--only", "--minutes", "--seed", "--out", "--launcher")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--queue takes only --only, --minutes, --seed, --out and --launcher");
+        }
+        System.out.println("seed " + seed);
+        Path folder = folder(Long.toString(seed));
+        try (ProcessCluster cluster = processes(QueueScenario.LAYOUT, Map.of(), folder)) {
+            QueueScenario scenario = new QueueScenario(cluster, seed, System.out::println);
+            return scenario.run(chosen(scenario.faults()), Duration.ofMillis((long) (minutes * 60_000)), folder);
         }
     }
 

@@ -13,7 +13,6 @@ import io.meridian.chaos.fault.Roles;
 import io.meridian.chaos.network.Latency;
 import io.meridian.chaos.tenants.Auditor;
 import io.meridian.chaos.tenants.Loss;
-import io.meridian.chaos.tenants.TenantChecks;
 import io.meridian.chaos.tenants.TenantWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,7 +117,7 @@ final class TenantScenario {
                 "faults",
                 scheduler.injected().isEmpty()
                         ? new Verdict.Broken("no fault was injected")
-                        : TenantChecks.verdict(
+                        : Verdict.of(
                                 scheduler.recoveryFailures(),
                                 scheduler.injected().size() + " were injected and healed"));
     }

@@ -13,6 +13,7 @@
  *   workload  clients that record their requests and replies
  *   runbook   drills that execute the runbooks of docs/runbooks.md
  *   tenants   clients and checks for databases that are created and deleted at run time
+ *   queue     clients, a receiver and checks for the message queue
  * </pre>
  *
  * <p>Imports no Meridian code: nodes are started from the distribution by its launcher. Start with

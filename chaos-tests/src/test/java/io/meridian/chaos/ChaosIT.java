@@ -10,6 +10,7 @@ import io.meridian.chaos.cluster.DockerMissing;
 import io.meridian.chaos.cluster.ProcessCluster;
 import io.meridian.chaos.fault.Fault;
 import io.meridian.chaos.fault.FaultTable;
+import io.meridian.chaos.queue.WorkflowHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +94,26 @@ class ChaosIT {
             TenantScenario scenario = new TenantScenario(cluster, seed, System.out::println);
 
             Report report = scenario.run(scenario.prepareFaults(), Duration.ofSeconds(20), out);
+
+            System.out.println(report.describe());
+            assertThat(report.holds())
+                    .as("seed " + seed + "\n" + report.describe())
+                    .isTrue();
+        }
+    }
+
+    /** Messages, ticks and workflows go through graceful operations, faults, moves and a restore. */
+    @Test
+    @Tag("long")
+    void theQueueSurvivesFaultsMovesAndARestore() throws Exception {
+        Path launcher = launcher();
+        WorkflowHost.obstacle(Distribution.root()).ifPresent(Prerequisites::missing);
+        Path out = out("queue");
+        System.out.println("chaos seed " + seed + ", everything is kept in " + out.toAbsolutePath());
+        try (ProcessCluster cluster = new ProcessCluster(QueueScenario.LAYOUT, launcher, out)) {
+            QueueScenario scenario = new QueueScenario(cluster, seed, System.out::println);
+
+            Report report = scenario.run(scenario.faults(), Duration.ofSeconds(30), out);
 
             System.out.println(report.describe());
             assertThat(report.holds())

@@ -70,6 +70,7 @@ class ChaosMainTest {
         assertThat(ChaosMain.execute("--members", "--learners=0")).isEqualTo(2);
         assertThat(ChaosMain.execute("--lost-region", "--only=kill-leader")).isEqualTo(2);
         assertThat(ChaosMain.execute("--tenants", "--moves")).isEqualTo(2);
+        assertThat(ChaosMain.execute("--queue", "--moves")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--minutes=3")).isEqualTo(2);
         assertThat(ChaosMain.execute("--runbook=all", "--upgrade-from=last-tag"))
                 .isEqualTo(2);

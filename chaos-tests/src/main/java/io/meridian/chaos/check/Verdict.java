@@ -16,6 +16,17 @@ public sealed interface Verdict {
     /** The check could not decide, for example because its search hit a time or memory limit. */
     record Undecided(String reason) implements Verdict {}
 
+    /** Holds if there is no violation; otherwise it is broken, and shows the first few. */
+    static Verdict of(List<String> violations, String summary) {
+        if (violations.isEmpty()) {
+            return new Holds(summary);
+        }
+        int shown = Math.min(violations.size(), 8);
+        int omitted = violations.size() - shown;
+        return new Broken(
+                String.join("\n", violations.subList(0, shown)) + (omitted > 0 ? "\n  and " + omitted + " more" : ""));
+    }
+
     /** Combines verdicts: broken if any is, otherwise undecided if any is. Keeps the texts of the deciding ones. */
     static Verdict all(String summary, List<? extends Verdict> verdicts) {
         List<String> broken = new ArrayList<>();

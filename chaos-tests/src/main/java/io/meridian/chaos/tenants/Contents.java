@@ -99,7 +99,7 @@ final class Contents {
     }
 
     Verdict verdict() {
-        return TenantChecks.verdict(
+        return Verdict.of(
                 violations,
                 "%d acknowledged writes; the failover lost %d, as its dry run allowed".formatted(acknowledged, lost));
     }

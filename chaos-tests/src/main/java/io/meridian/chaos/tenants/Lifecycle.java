@@ -145,7 +145,7 @@ final class Lifecycle {
     Verdict verdict() {
         return audits.isEmpty()
                 ? new Verdict.Undecided("there was no audit")
-                : TenantChecks.verdict(
+                : Verdict.of(
                         violations,
                         "the audits found exactly the expected databases, usable at every node: "
                                 + audits.stream()

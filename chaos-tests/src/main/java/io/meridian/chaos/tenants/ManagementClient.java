@@ -15,9 +15,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Calls the management API at any node, and never retries. Thread-safe. */
-record ManagementClient(Map<String, Address> consoles) {
+public record ManagementClient(Map<String, Address> consoles) {
     /** The configuration that the nodes need. Empty groups are removed early, so that their names are reused. */
-    static final String SETTINGS = """
+    public static final String SETTINGS = """
         management:
           token-key: chaos-0123456789-0123456789-0123456789
           accounts: {chaos: {key: chaos-key}}
@@ -38,9 +38,9 @@ record ManagementClient(Map<String, Address> consoles) {
      * @param status 0 if there was none
      * @param isStale whether the node answered from its own copy of the records
      */
-    record Response(int status, JsonNode body, boolean isStale, String error) {
+    public record Response(int status, JsonNode body, boolean isStale, String error) {
         /** The outcome that docs/management-api.md gives for the status. */
-        Outcome outcome() {
+        public Outcome outcome() {
             return switch (status) {
                 case 200 -> Outcome.OK;
                 case 0, 500, 504 -> Outcome.UNKNOWN;
@@ -49,7 +49,7 @@ record ManagementClient(Map<String, Address> consoles) {
         }
 
         /** Whether a repetition may succeed. */
-        boolean isTransient() {
+        public boolean isTransient() {
             return status == 503 || outcome() == Outcome.UNKNOWN;
         }
 
@@ -62,8 +62,8 @@ record ManagementClient(Map<String, Address> consoles) {
         return send(node, method, path, body, "");
     }
 
-    /** @param path relative to {@code /v2/redis/} */
-    Response send(String node, String method, String path, Map<String, ?> body, String idempotencyKey) {
+    /** Sends a request whose path is relative to {@code /v2/redis/}. */
+    public Response send(String node, String method, String path, Map<String, ?> body, String idempotencyKey) {
         try {
             HttpRequest.Builder request = HttpRequest.newBuilder(
                             URI.create("http://" + consoles.get(node) + "/v2/redis/" + path))

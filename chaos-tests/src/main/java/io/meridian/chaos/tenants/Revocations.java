@@ -144,7 +144,7 @@ final class Revocations {
     }
 
     Verdict verdict() {
-        return TenantChecks.verdict(
+        return Verdict.of(
                 violations,
                 ("%d revoked tokens stayed invalid. Allowed: %d uses at nodes that had not heard yet, "
                                 + "%d at nodes that had restarted since")

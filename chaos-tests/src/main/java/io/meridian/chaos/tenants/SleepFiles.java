@@ -36,7 +36,7 @@ final class SleepFiles {
                 }
             }
         }
-        return TenantChecks.verdict(leftovers, "all " + count + " files of sleeping databases belong to existing ones");
+        return Verdict.of(leftovers, "all " + count + " files of sleeping databases belong to existing ones");
     }
 
     /** Unlike {@code Files.walk}, this tolerates folders that a node deletes meanwhile. */

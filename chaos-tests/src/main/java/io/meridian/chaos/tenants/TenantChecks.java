@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 
 /** The checks of a history of tenants. Each of them looks at one tenant at a time. */
 public final class TenantChecks {
-    private static final int VIOLATIONS_SHOWN = 8;
-
     private TenantChecks() {}
 
     /** @param history in the order in which the requests were sent */
@@ -52,7 +50,7 @@ public final class TenantChecks {
                     .findFirst()
                     .ifPresent(value -> violations.add(violation(event.tenant(), "its token showed " + value, event)));
         }
-        return verdict(
+        return Verdict.of(
                 violations,
                 "%d reads showed only their own database, and %d forged tokens were rejected"
                         .formatted(
@@ -66,7 +64,7 @@ public final class TenantChecks {
 
     /** All management requests of the workload are valid, and no fault justifies an internal error. */
     private static Verdict statuses(List<Event> history) {
-        return verdict(
+        return Verdict.of(
                 history.stream()
                         .filter(event -> event.error().matches("(?s)(400|401|403|500) .*"))
                         .map(event -> violation(event.tenant(), "unexpected status", event))
@@ -118,21 +116,11 @@ public final class TenantChecks {
     static Verdict digests(List<String> divergences, int replicas, int sleepers) {
         return divergences.isEmpty() && sleepers == 0
                 ? new Verdict.Undecided("no database was asleep during a comparison")
-                : verdict(divergences, "%d replicas agree, with %d databases asleep".formatted(replicas, sleepers));
+                : Verdict.of(divergences, "%d replicas agree, with %d databases asleep".formatted(replicas, sleepers));
     }
 
     static String violation(int tenant, String what, Event... evidence) {
         return "  " + Tenant.labelOf(tenant) + ": " + what
                 + Stream.of(evidence).map(Event::describe).collect(Collectors.joining());
-    }
-
-    /** Holds if there is no violation, and otherwise shows the first few. */
-    public static Verdict verdict(List<String> violations, String summary) {
-        if (violations.isEmpty()) {
-            return new Verdict.Holds(summary);
-        }
-        int omitted = violations.size() - VIOLATIONS_SHOWN;
-        return new Verdict.Broken(violations.stream().limit(VIOLATIONS_SHOWN).collect(Collectors.joining("\n"))
-                + (omitted > 0 ? "\n  and " + omitted + " more" : ""));
     }
 }

@@ -108,7 +108,7 @@ public final class TenantWorkload {
         Map<String, Verdict> verdicts =
                 TenantChecks.of(history, audits, loss, cluster.layout().nodes());
         verdicts.put("coverage", TenantChecks.coverage(history, tenants.moves(), sleeps.wakes()));
-        verdicts.put("harness", TenantChecks.verdict(problems, "no client failed"));
+        verdicts.put("harness", Verdict.of(problems, "no client failed"));
         return verdicts;
     }
 }

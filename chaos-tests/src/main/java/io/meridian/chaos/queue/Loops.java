@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.chaos.queue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Threads that each repeat one step, with random pauses. For use by one thread. */
+final class Loops {
+    private final Random random;
+    private final List<Thread> threads = new ArrayList<>();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private CountDownLatch stop = new CountDownLatch(1);
+
+    Loops(Random random) {
+        this.random = random;
+    }
+
+    /** @param pauseMillis the average; each pause is between half and one and a half times as long */
+    void repeat(long pauseMillis, Runnable step) {
+        Random own = new Random(random.nextLong());
+        CountDownLatch stopped = stop;
+        threads.add(Thread.ofPlatform().daemon().name("queue-client").start(() -> {
+            try {
+                do {
+                    step.run();
+                } while (!stopped.await(pauseMillis / 2 + own.nextLong(pauseMillis), TimeUnit.MILLISECONDS));
+            } catch (RuntimeException | InterruptedException failed) {
+                failures.add(failed + " at " + List.of(failed.getStackTrace()));
+            }
+        }));
+    }
+
+    /** Waits for the current steps. New loops can be started afterwards. */
+    void stop() throws InterruptedException {
+        stop.countDown();
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        threads.clear();
+        stop = new CountDownLatch(1);
+    }
+
+    List<String> failures() {
+        return List.copyOf(failures);
+    }
+}
