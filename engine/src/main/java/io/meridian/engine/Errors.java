@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The error replies that several command families share. */
 public final class Errors {
+    public static final Reply.Failure QUEUE_OFF =
+            new Reply.Failure("ERR the queue is switched off: see 'queue.enabled'");
     public static final Reply.Failure SYNTAX = new Reply.Failure("ERR syntax error");
     public static final Reply.Failure NOT_AN_INTEGER = new Reply.Failure("ERR value is not an integer or out of range");
     public static final Reply.Failure NOT_A_FLOAT = new Reply.Failure("ERR value is not a valid float");

@@ -108,7 +108,14 @@ public final class RouterSession implements Session {
         this.quota = new ClientQuota(client, node.quotas(), loopContext.traffic());
         this.diagnostics = new SessionDiagnostics(client, node.counters(), node.monitors(), this::isInExec);
         ScriptCalls scripts = new ScriptCalls(
-                client, routing, tracking, node.scriptCache(), node.counters(), node.monitors(), this::deniedInScript);
+                client,
+                routing,
+                tracking,
+                node.scriptCache(),
+                node.counters(),
+                node.monitors(),
+                node.quotas()::servesQueue,
+                this::deniedInScript);
         this.recorder =
                 new CommandRecorder(client, quota, scripts, loopContext.timing(), node.counters(), node.monitors());
 

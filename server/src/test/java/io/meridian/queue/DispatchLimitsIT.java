@@ -18,6 +18,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.queue.dispatch.DispatchStats;
+import io.meridian.router.quota.Quotas;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
@@ -113,6 +114,28 @@ class DispatchLimitsIT {
                     .isInstanceOf(Reply.Bulk.class);
         }
         assertThat(attempt.getInt(proposer)).isPositive();
+    }
+
+    @Test
+    void ticksWaitWhileTheBudgetIsUsedUp() {
+        Backlog backlog = newBacklog(draft());
+        backlog.respondToAll();
+        QueueClient client = QueueClient.of(cluster, NODE, backlog.tenant());
+        Quotas quotas = cluster.node(NODE).router().quotas();
+        String id = client.post("/v2/schedules/" + backlog.receiver().url("/"), "", "Upstash-Cron", "@every 1s")
+                .json()
+                .get("scheduleId")
+                .asText();
+
+        Await.until("a tick is held back", () -> {
+            // Repeatedly, because the node's own check of the budgets may lift it.
+            quotas.throttle(backlog.tenant().id(), 1_000);
+            return client.get("/v2/schedules/" + id).body().contains("monthly budget");
+        });
+        int sent = backlog.receiver().requests().size();
+        quotas.throttle(backlog.tenant().id(), 0);
+
+        backlog.receiver().await(sent + 2);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.queue.common.QueueToken;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
@@ -149,6 +150,11 @@ final class GatewayClusterIT {
             publishDelayed(client(cluster, "us-1")).fails(501, "queue.enabled");
             String line = "[\"QUEUE.PUBLISH\",\"http://127.0.0.1/\",\"job\",\"DELAY\",\"1d\"]";
             client(cluster, "us-1").post("/", line).fails(400, "queue.enabled");
+            String script = "return redis.call('QUEUE.PUBLISH', 'http://127.0.0.1/', 'job', 'DELAY', '1d')";
+            Await.until(
+                    "the group has the level for the queue",
+                    () -> cluster.replica("us-1", "us").featureLevel() >= FeatureLevels.LEVEL_3);
+            client(cluster, "us-1").post("/", "[\"EVAL\",\"" + script + "\",0]").fails(400, "queue.enabled");
         }
     }
 

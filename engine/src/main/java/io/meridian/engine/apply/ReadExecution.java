@@ -239,6 +239,9 @@ public class ReadExecution implements Execution {
             throw new CommandException(NOT_ALLOWED);
         }
         command.spec().checkNames(line, Spec.NAME_BYTES_MAX);
+        if (observer != null) {
+            observer.admit(command.spec());
+        }
         denial(command.spec(), line).ifPresent(denied -> {
             if (observer != null) {
                 observer.denied(denied);

@@ -84,6 +84,9 @@ public interface Execution {
 
     /** Observes a script's commands. Command lines are valid only during the callback. */
     interface Observer {
+        /** Throws if the calling node does not offer a command. */
+        void admit(Spec command);
+
         void ran(Command command, int number, Args line, Reply reply);
 
         /** A known command was rejected before it ran. */

@@ -3,10 +3,13 @@ package io.meridian.engine.report;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Execution;
+import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Spec;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +53,13 @@ public final class CallRecorder implements Execution.Observer {
 
     public CallRecorder(ReportRequest request) {
         this.request = request;
+    }
+
+    @Override
+    public void admit(Spec command) {
+        if (request.isQueueOff() && command.family() == Family.QUEUE) {
+            throw new CommandException(Errors.QUEUE_OFF);
+        }
     }
 
     @Override

@@ -19,24 +19,28 @@ import java.util.Optional;
  * @param wantsKeys whether to report the keys that were read, for client tracking
  * @param wantsLines whether to report each command line, for MONITOR
  * @param position the client node's position in its sequence of key changes; opaque to other nodes
+ * @param isQueueOff whether the script may not use the queue. Versions that ignore it do not know its commands
  */
-public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position) {
+public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position, boolean isQueueOff) {
     private static final int PREFIX_BYTES = 2;
     private static final int KEYS = 1;
     private static final int LINES = 2;
+    private static final int QUEUE_OFF = 4;
     // What most scripts carry: a request for the call counts alone, from a user who may do everything.
-    private static final Bytes COUNTS_ONLY = new ReportRequest(false, false, 0).encode(Bytes.EMPTY);
+    private static final Bytes COUNTS_ONLY = new ReportRequest(false, false, 0, false).encode(Bytes.EMPTY);
 
     /** Encodes this request together with the caller's rights. */
     public Bytes attachment(Bytes rights) {
-        return wantsKeys || wantsLines || position != 0 || !rights.isEmpty() ? encode(rights) : COUNTS_ONLY;
+        return wantsKeys || wantsLines || position != 0 || isQueueOff || !rights.isEmpty()
+                ? encode(rights)
+                : COUNTS_ONLY;
     }
 
     private Bytes encode(Bytes rights) {
         ByteWriter out = new ByteWriter(16 + rights.length());
         out.u8(0);
         out.u8(0);
-        out.u8((wantsKeys ? KEYS : 0) | (wantsLines ? LINES : 0));
+        out.u8((wantsKeys ? KEYS : 0) | (wantsLines ? LINES : 0) | (isQueueOff ? QUEUE_OFF : 0));
         out.varint(position);
         out.bytes(rights);
         return out.toBytes();
@@ -64,6 +68,6 @@ public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position
     private static ReportRequest read(ByteReader in) {
         var _ = in.take(PREFIX_BYTES);
         int flags = in.u8();
-        return new ReportRequest((flags & KEYS) != 0, (flags & LINES) != 0, in.varint());
+        return new ReportRequest((flags & KEYS) != 0, (flags & LINES) != 0, in.varint(), (flags & QUEUE_OFF) != 0);
     }
 }

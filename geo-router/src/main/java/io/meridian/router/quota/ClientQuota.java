@@ -96,7 +96,7 @@ public final class ClientQuota {
      */
     public boolean mustWait(Spec command, Args line) {
         if (command.family() == Family.QUEUE && !quotas.servesQueue()) {
-            throw new CommandException("ERR the queue is switched off: see 'queue.enabled'");
+            throw new CommandException(Errors.QUEUE_OFF);
         }
         DatabaseQuota limits = quota;
         if (limits != null && isOverTimeBudget(limits, command)) {

@@ -60,12 +60,17 @@ public final class Quotas {
         update(database);
     }
 
+    /** Whether a database has used up its monthly budget. */
+    public boolean isThrottled(int database) {
+        return throttles.containsKey(database);
+    }
+
     /** Refuses the commands of the queue from now on, for a node that would never deliver their messages. */
     public void disableQueue() {
         servesQueue = false;
     }
 
-    boolean servesQueue() {
+    public boolean servesQueue() {
         return servesQueue;
     }
 

@@ -25,6 +25,7 @@ import io.meridian.router.tracking.ScriptReads;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -46,6 +47,7 @@ public final class ScriptCalls {
     private final ScriptCache cache;
     private final Counters counters;
     private final Monitors monitors;
+    private final BooleanSupplier servesQueue;
     private final Consumer<Denial> denials;
     // Whether an EVAL_RO may be unanswered.
     private boolean hasSentText;
@@ -58,6 +60,7 @@ public final class ScriptCalls {
             ScriptCache cache,
             Counters counters,
             Monitors monitors,
+            BooleanSupplier servesQueue,
             Consumer<Denial> denials) {
         this.context = client.node();
         this.loop = client.loop();
@@ -69,6 +72,7 @@ public final class ScriptCalls {
         this.cache = cache;
         this.counters = counters;
         this.monitors = monitors;
+        this.servesQueue = servesQueue;
         this.denials = denials;
     }
 
@@ -82,7 +86,8 @@ public final class ScriptCalls {
         }
         boolean wantsKeys = tracking.cachesReads();
         long position = wantsKeys ? tracking.scriptReads().open() : 0;
-        return new ReportRequest(wantsKeys, monitors.isMonitored(clientState), position).attachment(rights);
+        return new ReportRequest(wantsKeys, monitors.isMonitored(clientState), position, !servesQueue.getAsBoolean())
+                .attachment(rights);
     }
 
     private boolean canReport() {

@@ -251,7 +251,11 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                 add(new SigningKeyOperations.InitSigningKeys(policy.initialKeys()));
             }
             if (hasTicks) {
-                add(Ticks.operationFor(ticks));
+                // Ticks use no commands, so the throttle would not limit what they cost.
+                add(
+                        node.router.quotas().isThrottled(database.id())
+                                ? Ticks.postponing(ticks, "the database has used up its monthly budget")
+                                : Ticks.operationFor(ticks));
             }
             List<Attempt> report = requests.nextReport(Math.min(REPORT_BYTES, attemptBytesMax()), attemptBytesMax());
             this.sync = new Sync(

@@ -19,6 +19,15 @@ public final class Ticks {
         return new FireTicks(ticks.stream().map(Ticks::withNext).toList());
     }
 
+    /** The operation that lets these ticks wait, and shows the reason in their schedules. */
+    public static FireTicks postponing(List<DueTick> ticks, String reason) {
+        return new FireTicks(ticks.stream().map(due -> postponed(due, reason)).toList());
+    }
+
+    private static FireTicks.Tick postponed(DueTick due, String reason) {
+        return new FireTicks.Tick(due.schedule(), due.revision(), due.dueMillis(), due.handedMillis(), 0, reason);
+    }
+
     private static FireTicks.Tick withNext(DueTick due) {
         try {
             long nextMillis =
@@ -27,15 +36,7 @@ public final class Ticks {
                     due.schedule(), due.revision(), due.dueMillis(), due.handedMillis(), nextMillis, "");
         } catch (CommandException unknown) {
             // The node that accepted the expression may have newer time zone data.
-            String reason =
-                    unknown.reply().line().substring(QueueError.INVALID.name().length() + 1);
-            return new FireTicks.Tick(
-                    due.schedule(),
-                    due.revision(),
-                    due.dueMillis(),
-                    due.handedMillis(),
-                    0,
-                    "the leader cannot compute the next tick: " + reason);
+            return postponed(due, "the leader cannot compute the next tick: " + QueueError.reasonOf(unknown.reply()));
         }
     }
 }

@@ -24,4 +24,11 @@ public enum QueueError {
                 .filter(error -> error.name().equals(failure.code()))
                 .findFirst();
     }
+
+    /** The text of an error without the code of this type; other errors keep theirs. */
+    public static String reasonOf(Reply.Failure failure) {
+        return of(failure)
+                .map(error -> failure.line().substring(error.name().length() + 1))
+                .orElseGet(failure::line);
+    }
 }
