@@ -348,11 +348,11 @@ check("invalid endpoints are refused, and nothing is stored", async () => {
 check("a paused queue takes messages, and sends them once it is resumed", async () => {
   await assertRefused(api("POST", "/v2/meridian/pause", { token: setting("QSTASH_READ_ONLY_TOKEN") }), 403, /may not/);
   await assertRefused(api("POST", "/v2/meridian/pause?queueName=ordered"), 400, /unknown parameter/);
-  assert.deepEqual((await api("POST", "/v2/meridian/pause")).json, { isPaused: true });
+  assert.deepEqual((await api("POST", "/v2/meridian/pause")).json, { paused: true });
   await client.publish({ url: receiver.url("/paused"), flowControl: { key: "paused", parallelism: 1 } });
   assertHas(await flowControl.get("paused"), { waitListSize: 1, parallelismCount: 0 });
 
-  assert.deepEqual((await api("POST", "/v2/meridian/resume")).json, { isPaused: false });
+  assert.deepEqual((await api("POST", "/v2/meridian/resume")).json, { paused: false });
   await receiver.waitFor("/paused");
 });
 

@@ -87,6 +87,22 @@ public final class Key {
         return number;
     }
 
+    /** The key without its first part, which must be a number. */
+    public Key afterNumber() {
+        return new Key(Arrays.copyOfRange(bytes, 1 + bytes[0], bytes.length));
+    }
+
+    /** The first part, which must be a text; empty if the key has no parts. */
+    public String firstText() {
+        ByteWriter text = new ByteWriter(bytes.length + 1);
+        int at = 0;
+        while (at < bytes.length && (bytes[at] != 0 || bytes[at + 1] != 1)) {
+            text.u8(bytes[at]);
+            at += bytes[at] == 0 ? 2 : 1;
+        }
+        return text.toBytes().toString();
+    }
+
     /** The hidden key: a table's tag, and then this key. */
     Bytes in(int tag) {
         byte[] tagged = new byte[1 + bytes.length];

@@ -65,14 +65,14 @@ public final class ClockJumps {
         Key from =
                 tables.find(QueueTables.CORRECTION, Key.ROOT).map(Key::ofBytes).orElseGet(Key.ROOT::end);
         for (int i = 0; i < VISITS_MAX; i++) {
-            Tables.Row<Timers.Alarm> row = tables.ascending(QueueTables.ALARMS, from, Key.ROOT.end())
+            Tables.Row<Timers.Kind> row = tables.ascending(QueueTables.ALARMS, from, Key.ROOT.end())
                     .findFirst()
                     .orElse(null);
             if (row == null) {
                 tables.remove(QueueTables.CORRECTION, Key.ROOT);
                 return;
             }
-            correct(row.value(), row.key().firstNumber());
+            correct(Timers.Alarm.in(row), row.key().firstNumber());
             from = row.key().next();
         }
         tables.put(QueueTables.CORRECTION, Key.ROOT, from.bytes());

@@ -14,16 +14,16 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.engine.queue.model.UrlGroup;
 
-/** The tables of messages. Schedules have the tags from 20 to 28, and workflows those from 30 to 49. */
+/** The tables of messages. They have the tags up to 63, schedules those up to 95, and workflows those up to 127. */
 public final class QueueTables {
-    /** By time, kind, number and name. */
-    static final Table<Timers.Alarm> ALARMS = Table.of(Alarms.TAG, Timers.Alarm.class);
+    /** The kinds of the alarms, by time, kind, number and name. */
+    static final Table<Timers.Kind> ALARMS = Table.of(Alarms.TAG, Timers.Kind.class);
 
     /** One row. */
     static final Table<Totals.Stored> TOTALS = Table.of(1, Totals.Stored.class);
 
     /** One row. */
-    public static final Table<SigningKeys> SIGNING_KEYS = Table.of(2, SigningKeys.class);
+    public static final Table<SigningKeys> SIGNING_KEYS = Table.of(Table.SECRETS_TAG, SigningKeys.class);
 
     /** By number. A message stays until it leaves the log. */
     public static final Table<Message> MESSAGES = Table.of(3, Message.class);
@@ -46,7 +46,7 @@ public final class QueueTables {
     /** The numbers of QUEUED messages, by queue and number. */
     static final Table<Long> FIFO_LINES = Table.of(9, Long.class);
     /** The numbers of the messages that FIFO queues have admitted, by queue and number. */
-    static final Table<Long> FIFO_ADMITTED = Table.of(29, Long.class);
+    static final Table<Long> FIFO_ADMITTED = Table.of(17, Long.class);
 
     /** By name. */
     public static final Table<Lane> LANES = Table.of(10, Lane.class);

@@ -39,6 +39,13 @@ public final class Timers {
             return new Alarm(kind, 0, name);
         }
 
+        /** The inverse of {@link #at}. */
+        static Alarm in(Tables.Row<Kind> row) {
+            Key subject = row.key().afterNumber().afterNumber();
+            return new Alarm(
+                    row.value(), subject.firstNumber(), subject.afterNumber().firstText());
+        }
+
         @SuppressWarnings("EnumOrdinal") // A golden file pins the order of the constants.
         private Key at(long millis) {
             Key key = Key.of(millis).then(kind.ordinal()).then(number);
@@ -61,14 +68,14 @@ public final class Timers {
             tables.remove(QueueTables.ALARMS, alarm.at(fromMillis));
         }
         if (fromMillis != toMillis && toMillis > 0) {
-            tables.put(QueueTables.ALARMS, alarm.at(toMillis), alarm);
+            tables.put(QueueTables.ALARMS, alarm.at(toMillis), alarm.kind);
         }
     }
 
     void setClaimable(boolean isClaimable) {
         Alarm alarm = Alarm.of(Kind.CLAIMABLE, 0);
         if (isClaimable) {
-            tables.put(QueueTables.ALARMS, alarm.at(ALWAYS_DUE), alarm);
+            tables.put(QueueTables.ALARMS, alarm.at(ALWAYS_DUE), alarm.kind);
         } else {
             tables.remove(QueueTables.ALARMS, alarm.at(ALWAYS_DUE));
         }
@@ -80,7 +87,7 @@ public final class Timers {
                 .findFirst()
                 .map(row -> {
                     tables.remove(QueueTables.ALARMS, row.key());
-                    return row.value();
+                    return Alarm.in(row);
                 });
     }
 }

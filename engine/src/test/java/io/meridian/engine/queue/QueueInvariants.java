@@ -22,7 +22,7 @@ final class QueueInvariants {
     private final Tables tables;
     private final Totals.Stored totals;
     private final List<StoredMessage> messages;
-    private final List<Tables.Row<Timers.Alarm>> alarms;
+    private final List<Tables.Row<Timers.Kind>> alarms;
 
     private QueueInvariants(QueueState queue) {
         this.queue = queue;
@@ -61,13 +61,13 @@ final class QueueInvariants {
 
     private List<Long> timesOf(Timers.Alarm alarm) {
         return alarms.stream()
-                .filter(row -> row.value().equals(alarm))
+                .filter(row -> Timers.Alarm.in(row).equals(alarm))
                 .map(row -> row.key().firstNumber())
                 .toList();
     }
 
     private long countOf(Timers.Kind kind) {
-        return alarms.stream().filter(row -> row.value().kind() == kind).count();
+        return alarms.stream().filter(row -> row.value() == kind).count();
     }
 
     private void checkTotals() {

@@ -23,8 +23,7 @@ public record Destination(DestinationUrl url, String name, List<InetAddress> fix
         try {
             url = DestinationUrl.parse(text);
         } catch (CommandException invalid) {
-            String reason = String.valueOf(invalid.getMessage()).replace(QueueError.INVALID + " ", "");
-            throw new IllegalArgumentException(reason, invalid);
+            throw new IllegalArgumentException(QueueError.reasonOf(invalid.reply()), invalid);
         }
         String host = url.host();
         if (url.isAddress()) {

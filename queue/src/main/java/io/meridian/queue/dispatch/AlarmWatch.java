@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Reports the databases of one replica whose alarms are due, while the replica leads its group.
  *
  * <p>It reads the alarms when one has become earlier, when the leader has changed, and when the earliest is due. It
- * sets a timer only for the next few seconds, so that a jump of the clock delays nothing for longer than a tick.
+ * sets a timer only for the next few seconds, so that a jump of the clock delays nothing beyond the next {@link #tick}.
  *
  * <p>Once the group's clock has been set back, it reports every database that has an alarm, because a wrong clock may
  * have set that; see {@link ClockJumps}. It does not know what other processes have done, so it does that again after
  * a restart.
  */
 final class AlarmWatch {
-    /** How far ahead timers are set and sleeping databases are woken. It must exceed the time between two ticks. */
+    /** How far ahead timers are set and sleeping databases are woken. It must exceed the period of {@link #tick}. */
     private static final long HORIZON_MILLIS = 3_000;
 
     /** How soon a new leader that cannot be read yet is tried again. */

@@ -36,7 +36,7 @@ record QueueFailures(Quota quota, long messagesPerDay, long nowMillis) {
     HttpException toHttp(Reply.Failure failure, boolean hasWritten) {
         Optional<QueueError> refusal = QueueError.of(failure);
         if (refusal.isPresent()) {
-            String reason = failure.line().substring(failure.code().length()).strip();
+            String reason = QueueError.reasonOf(failure);
             return switch (refusal.get()) {
                 case INVALID -> new HttpException(BAD_REQUEST, reason);
                 case NOTFOUND -> new HttpException(NOT_FOUND, reason);

@@ -9,11 +9,11 @@ import io.meridian.engine.queue.manage.FlowControlOperations.ListFlowControls;
 import io.meridian.engine.queue.manage.FlowControlOperations.PinFlowControl;
 import io.meridian.engine.queue.manage.FlowControlOperations.ResetFlowControlRate;
 import io.meridian.engine.queue.manage.FlowControlOperations.SetFlowControlPaused;
+import io.meridian.engine.queue.manage.FlowControlOperations.Status;
 import io.meridian.engine.queue.manage.FlowControlOperations.UnpinFlowControl;
 import io.meridian.engine.queue.manage.QueueServiceOperations.GetQueueTotals;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.FlowControl;
-import io.meridian.engine.queue.model.Lane;
 import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.QueueError;
@@ -105,11 +105,11 @@ final class FlowControlEndpoints {
         return Names.require("flow control key", call.request().pathParameter("key"));
     }
 
-    private static Response respond(QueueCall call, QueueOperation<Lane> operation) {
+    private static Response respond(QueueCall call, QueueOperation<Status> operation) {
         return Json.ok(jsonOf(call.run(operation)));
     }
 
-    private static JsonNode jsonOf(Lane lane) {
+    private static JsonNode jsonOf(Status lane) {
         FlowControl limits = lane.limits();
         return Json.object()
                 .put("flowControlKey", limits.key())

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.manage;
 
-import io.meridian.engine.queue.Totals;
 import io.meridian.engine.queue.manage.QueueServiceOperations.SetQueuePaused;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
@@ -30,7 +29,6 @@ public final class ManageEndpoints {
     private static Response setPaused(QueueCall call, boolean isPaused) {
         // Somebody who names a queue or a key here must not pause everything.
         var _ = Parameters.of(call.request(), Set.of());
-        Totals.Stored totals = call.run(new SetQueuePaused(isPaused));
-        return Json.ok(Json.object().put("isPaused", totals.isPaused()));
+        return Json.ok(Json.object().put("paused", call.run(new SetQueuePaused(isPaused))));
     }
 }

@@ -66,7 +66,7 @@ final class RequestTest {
                 .map(line -> new Header(line.split(": ", 2)[0], line.split(": ", 2)[1]))
                 .toList();
         Target target = new Target(receiver.url() + "/a//é?x=%2F#part", "PUT", forwarded, 0, 3, "");
-        MessageSpec spec = message("").withTarget(target).withOrigin(new Origin("192.0.2.1", "group", "", "scd_1"));
+        MessageSpec spec = message("").withTarget(target).withOrigin(new Origin("192.0.2.1", "group", "", "scd_1", 0));
         Delivery plain = delivery(spec, 2, false);
         fixture.send(new Delivery(
                 plain.claim(),

@@ -76,7 +76,7 @@ final class PublishArgs {
         } else if (options.take("NOTBEFORE")) {
             notBeforeMillis = Durations.unixMillisOf("NOTBEFORE", next(options));
         } else if (options.take("TIMEOUT")) {
-            timeoutMillis = Durations.millisOf("TIMEOUT", next(options));
+            timeoutMillis = Durations.millisOrSecondsOf("TIMEOUT", next(options));
         } else if (options.take("RETRIES")) {
             retries = Names.countOf("RETRIES", next(options));
         } else if (options.take("RETRYDELAY")) {

@@ -13,20 +13,23 @@ import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.model.QueueError;
 import java.util.List;
 
-/** The operations on flow-control keys. Each returns the key's lane with its current rate window. */
+/** The operations on flow-control keys. */
 public final class FlowControlOperations {
     private FlowControlOperations() {}
 
+    /** What a client sees of a key's lane, with the current rate window. */
+    public record Status(FlowControl limits, Controls controls, Lane.Window window, long waiting, int active) {}
+
     /** Reads a key. */
-    public record GetFlowControl(String key) implements QueueOperation.Read<Lane> {
+    public record GetFlowControl(String key) implements QueueOperation.Read<Status> {
         @Override
-        public Lane run(QueueState queue) {
+        public Status run(QueueState queue) {
             return current(queue, require(queue, key));
         }
     }
 
     /** See {@link NamePage}. A page may be empty although the list continues. */
-    public record FlowControlPage(List<Lane> lanes, String next) {}
+    public record FlowControlPage(List<Status> lanes, String next) {}
 
     /** Reads the keys that sort after one and contain a text. */
     public record ListFlowControls(String after, String search) implements QueueOperation.Read<FlowControlPage> {
@@ -50,9 +53,9 @@ public final class FlowControlOperations {
     }
 
     /** Pauses or resumes a key. */
-    public record SetFlowControlPaused(String key, boolean isPaused) implements QueueOperation.Write<Lane> {
+    public record SetFlowControlPaused(String key, boolean isPaused) implements QueueOperation.Write<Status> {
         @Override
-        public Lane run(QueueState queue) {
+        public Status run(QueueState queue) {
             Lane lane = require(queue, key);
             Controls old = lane.controls();
             return save(queue, lane.with(new Controls(isPaused, old.isParallelismPinned(), old.isRatePinned())));
@@ -61,9 +64,9 @@ public final class FlowControlOperations {
 
     /** Fixes the limits that are not 0, and begins a new window. The rate and its period are pinned together. */
     public record PinFlowControl(String key, int parallelism, int rate, long periodMillis)
-            implements QueueOperation.Write<Lane> {
+            implements QueueOperation.Write<Status> {
         @Override
-        public Lane run(QueueState queue) {
+        public Status run(QueueState queue) {
             Lane lane = require(queue, key);
             FlowControl old = lane.limits();
             FlowControl limits = new FlowControl(
@@ -84,9 +87,9 @@ public final class FlowControlOperations {
 
     /** Lets the next message set a limit again. */
     public record UnpinFlowControl(String key, boolean parallelism, boolean rate)
-            implements QueueOperation.Write<Lane> {
+            implements QueueOperation.Write<Status> {
         @Override
-        public Lane run(QueueState queue) {
+        public Status run(QueueState queue) {
             Lane lane = require(queue, key);
             Controls old = lane.controls();
             return save(
@@ -97,9 +100,9 @@ public final class FlowControlOperations {
     }
 
     /** Begins a new rate window. */
-    public record ResetFlowControlRate(String key) implements QueueOperation.Write<Lane> {
+    public record ResetFlowControlRate(String key) implements QueueOperation.Write<Status> {
         @Override
-        public Lane run(QueueState queue) {
+        public Status run(QueueState queue) {
             return save(queue, require(queue, key).with(new Lane.Window(queue.nowMillis(), 0)));
         }
     }
@@ -110,12 +113,13 @@ public final class FlowControlOperations {
                 .orElseThrow(() -> QueueError.NOTFOUND.because("flow control key " + key + " not found"));
     }
 
-    private static Lane save(QueueState queue, Lane lane) {
+    private static Status save(QueueState queue, Lane lane) {
         queue.lanes().save(lane);
         return current(queue, lane);
     }
 
-    private static Lane current(QueueState queue, Lane lane) {
-        return lane.with(lane.windowAt(queue.nowMillis()));
+    private static Status current(QueueState queue, Lane lane) {
+        return new Status(
+                lane.limits(), lane.controls(), lane.windowAt(queue.nowMillis()), lane.waiting(), lane.active());
     }
 }

@@ -22,14 +22,14 @@ public final class QueueServiceOperations {
      * Pauses or resumes all deliveries and ticks. On resuming, each schedule that has missed ticks fires once, as after
      * an outage.
      */
-    public record SetQueuePaused(boolean isPaused) implements QueueOperation.Write<Totals.Stored> {
+    public record SetQueuePaused(boolean isPaused) implements QueueOperation.Write<Boolean> {
         @Override
-        public Totals.Stored run(QueueState queue) {
+        public Boolean run(QueueState queue) {
             queue.totals().setPaused(isPaused);
             if (!isPaused) {
                 new Schedules(queue).releaseHeld();
             }
-            return queue.totals().current();
+            return isPaused;
         }
     }
 }

@@ -9,13 +9,8 @@ package io.meridian.engine.queue.model;
 public record Origin(String callerIp, String group, String endpoint, String schedule, long tickMillis) {
     public static final Origin NONE = ofCaller("");
 
-    /** An origin without a tick. */
-    public Origin(String callerIp, String group, String endpoint, String schedule) {
-        this(callerIp, group, endpoint, schedule, 0);
-    }
-
     public static Origin ofCaller(String callerIp) {
-        return new Origin(callerIp, "", "", "");
+        return new Origin(callerIp, "", "", "", 0);
     }
 
     public Origin withEndpoint(String groupName, String endpointName) {

@@ -38,7 +38,10 @@ public record Progress(
         CANCELED;
 
         public boolean isFinal() {
-            return compareTo(DELIVERED) >= 0;
+            return switch (this) {
+                case QUEUED, DELAYED, READY, ACTIVE -> false;
+                case DELIVERED, FAILED, CANCELED -> true;
+            };
         }
     }
 

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The quotas of one database's queue. Each write carries those of the node that sent it, and the database keeps the
- * latest, so that all replicas apply the same.
+ * latest, so that all replicas apply the same. A component that is added later is 0 in older rows and writes,
+ * so it must take 0 to mean its default.
  *
  * @param parallelism how many requests may be unanswered
  * @param hostParallelism how many of them may go to one host, unless a flow-control key sets a parallelism

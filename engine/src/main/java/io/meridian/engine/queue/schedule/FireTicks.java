@@ -82,8 +82,7 @@ public record FireTicks(List<Tick> ticks) implements QueueOperation.Write<Intege
             return advanced.with(new Last(tick.dueMillis, outcomes)).withError("");
         } catch (CommandException refused) {
             QueueError error = QueueError.of(refused.reply()).orElse(null);
-            String line = refused.reply().line();
-            String reason = error == null ? line : line.substring(error.name().length() + 1);
+            String reason = QueueError.reasonOf(refused.reply());
             // Memory and the daily quota become available without any change to the schedule.
             boolean isTransient = error == null || error == QueueError.THROTTLED;
             return isTransient ? postponed(queue, schedule, reason) : advanced.withError(reason);

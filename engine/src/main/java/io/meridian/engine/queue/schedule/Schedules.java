@@ -13,15 +13,15 @@ import java.util.Optional;
 /** Stores a database's schedules, and keeps their alarms and indexes in step with them. */
 public final class Schedules {
     /** By id. */
-    static final Table<Schedule> STATES = Table.of(20, Schedule.class);
+    static final Table<Schedule> STATES = Table.of(64, Schedule.class);
     /** By id. */
-    static final Table<Schedule.Template> TEMPLATES = Table.of(21, Schedule.Template.class);
+    static final Table<Schedule.Template> TEMPLATES = Table.of(65, Schedule.Template.class);
     /** The ids of the schedules whose tick came due while the whole queue was paused, by id. */
-    static final Table<String> HELD = Table.of(22, String.class);
+    static final Table<String> HELD = Table.of(66, String.class);
     /** The ids of the schedules that publish to a URL group, by group and id. */
-    private static final Table<String> BY_GROUP = Table.of(23, String.class);
+    private static final Table<String> BY_GROUP = Table.of(67, String.class);
     /** One row, unless there are no schedules. */
-    private static final Table<Long> COUNT = Table.of(24, Long.class);
+    private static final Table<Long> COUNT = Table.of(68, Long.class);
 
     /** The alarm that hands out the held ticks, one each time that it rings. No schedule has its empty name. */
     static final Timers.Alarm RELEASE = Timers.Alarm.of(Timers.Kind.SCHEDULE, "");

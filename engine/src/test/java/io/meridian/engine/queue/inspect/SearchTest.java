@@ -81,7 +81,7 @@ class SearchTest {
     void eachFieldSelectsItsMessages() {
         queue.publish(spec("plain"));
         queue.publish(MessageSpec.of(Target.of("https://Api.example.com:8443/a/b?c=/d"), Bytes.of("rich"))
-                .withOrigin(new Origin("192.0.2.1", "group", "", "schedule"))
+                .withOrigin(new Origin("192.0.2.1", "group", "", "schedule", 0))
                 .withQueue("queue")
                 .withLabels(List.of("x", "y"))
                 .withFlowControl(Optional.of(new FlowControl("key", 1, 0, 0))));
