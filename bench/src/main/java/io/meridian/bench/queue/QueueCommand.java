@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures the queue beside BullMQ on Redis: messages accepted and delivered per second, latency, timers, "
                     + "workflow steps, a million delayed messages, and a change of leader. Needs Node.js, and takes "
-                    + "about 6 minutes.",
+                    + "about 9 minutes.",
             "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
                     + "disturbed the measurement."
         })
@@ -86,9 +86,9 @@ public final class QueueCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "30",
+            defaultValue = "90",
             description =
-                    "Time after which a system's warm-up is not repeated, even if its JIT compilers are busy. Default: 30.")
+                    "Time after which a system's warm-up is not repeated, even if its JIT compilers are busy. Default: 90.")
     private int warmUpSeconds;
 
     @Option(

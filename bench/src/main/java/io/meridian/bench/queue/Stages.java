@@ -71,8 +71,13 @@ final class Stages implements AutoCloseable {
         };
     }
 
-    /** Runs the throughput trials once, and again while a JVM's compilers are busy. */
+    /** Runs the timers and the throughput trials once, and the latter again while a JVM's compilers are busy. */
     private void warmUp(Contender queue, DeliveryTrials deliveries) throws IOException, InterruptedException {
+        if (parts.contains(Part.TIMERS) && setup.warmUp().isPositive()) {
+            // A JIT compiler leaves out the branches that have never run, and discards its code at the first timer.
+            queue.prepare();
+            var _ = deliveries.timers(queue);
+        }
         Compilers compilers = new Compilers(queue.pids(), setup.warmUp());
         do {
             queue.prepare();
