@@ -299,7 +299,9 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             Command.Query query =
                     TokenCheck.around(query(line), request.getDatabase(), request.getNextTokenGeneration() - 1);
             ForwardedReadCall reading = new ForwardedReadCall(
-                    id, new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query));
+                    id,
+                    new LocalRead(longReads, replica, request.getDatabase(), request.getNumber(), query),
+                    replyLimitOf(line));
             if (line.count() == 1
                     && line.isWord(0, "DBSIZE")
                     && replica.sleepers().mayCountExpired(request.getDatabase())) {
@@ -310,6 +312,12 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             } else {
                 startWhenApplied(reading, request, replica);
             }
+        }
+
+        /** A queue's reads are already pages, and one row that the queue has built can exceed the clients' limit. */
+        private long replyLimitOf(Args line) {
+            boolean readsQueue = line.count() > 1 && line.isWord(0, "MERIDIAN") && line.isWord(1, "QUEUE-READ");
+            return readsQueue ? ResponseQueue.BYTES_MAX : replyBytesMax;
         }
 
         private void startWhenApplied(ForwardedReadCall reading, ReadRequest request, Replica replica) {
@@ -342,11 +350,13 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
         private final class ForwardedReadCall implements LocalRead.Completion {
             private final long id;
             private final LocalRead read;
+            private final long bytesMax;
             // The deadline of an expensive read. By then its sender has timed out, and may have resent it.
             private long deadlineNanos;
 
-            ForwardedReadCall(long id, LocalRead read) {
+            ForwardedReadCall(long id, LocalRead read, long bytesMax) {
                 this.id = id;
+                this.bytesMax = bytesMax;
                 this.read = read;
             }
 
@@ -376,7 +386,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
 
             @Override
             public void done(Reply reply, Replica.ReadPosition shown, long nanos) {
-                answerRead(id, reply, shown, nanos);
+                answerRead(id, ReplySize.bounded(reply, bytesMax, false), shown, nanos);
             }
 
             @Override
@@ -385,8 +395,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             }
         }
 
-        private void answerRead(long id, Reply reply, Replica.ReadPosition shown, long nanos) {
-            Reply bounded = ReplySize.bounded(reply, replyBytesMax, false);
+        private void answerRead(long id, Reply bounded, Replica.ReadPosition shown, long nanos) {
             long length = ReplyCodec.length(bounded);
             if (length > ResponseQueue.BYTES_MAX) {
                 answer(id, Wire.answer(Wire.LONGER_THAN_A_MESSAGE, shown, nanos));
