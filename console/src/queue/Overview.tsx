@@ -116,7 +116,10 @@ export function Overview(): ReactNode {
               <Stat
                 label="Dead letters"
                 value={formatCount(overview.deadLetters)}
-                detail={`kept for ${formatDuration(overview.limits.deadLetterMillis)}`}
+                detail={
+                  (overview.deadRuns > 0 ? `${formatCount(overview.deadRuns)} of workflows; ` : "") +
+                  `kept for ${formatDuration(overview.limits.deadLetterMillis)}`
+                }
               />
               <Stat
                 label="Delivered today"

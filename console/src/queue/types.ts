@@ -18,6 +18,7 @@ export interface QueueOverview {
   backlog: number;
   active: number;
   deadLetters: number;
+  deadRuns: number;
   paused: boolean;
   limits: Record<
     | "messageBytes"

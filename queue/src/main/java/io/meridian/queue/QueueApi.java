@@ -23,7 +23,7 @@ public final class QueueApi {
                         PublishEndpoints.ALL,
                         KeyEndpoints.ALL,
                         // Workflows.
-                        WorkflowEndpoints.all(),
+                        WorkflowEndpoints.ALL,
                         // Messages, dead letters and the log.
                         MessageEndpoints.ALL,
                         DeadLetterEndpoints.ALL,

@@ -3,6 +3,7 @@ package io.meridian.engine.queue;
 
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.Answer;
@@ -100,9 +101,14 @@ public final class DeadLetters {
         return stored;
     }
 
-    /** When a message or a workflow run that failed at this time is removed. */
+    /**
+     * When a message or a workflow run that failed at this time is removed. That is {@link Alarms#NEVER} while the
+     * queue is paused, or one that is restored from an old backup would lose them at once.
+     */
     public long expiryOf(long failedMillis) {
-        return Math.max(failedMillis + queue.limits().deadLetterMillis(), queue.totals().lettersKeptUntilMillis);
+        return queue.totals().isPaused
+                ? Alarms.NEVER
+                : Math.max(failedMillis + queue.limits().deadLetterMillis(), queue.totals().lettersKeptUntilMillis);
     }
 
     Optional<DeadLetter> oldest() {

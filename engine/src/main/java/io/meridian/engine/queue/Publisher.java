@@ -76,10 +76,9 @@ public final class Publisher {
 
     /** @param endpointUrl empty unless the publication is to a group, whose endpoints each have their own ids */
     private Receipt publishOnce(Publication publication, String endpointUrl) {
-        // A URL has no space, so the key is unambiguous.
         String id = publication
                 .deduplication()
-                .map(given -> endpointUrl + " " + given.id())
+                .map(given -> keyOf(given, endpointUrl))
                 .orElse("");
         Optional<Seen> seen = id.isEmpty() ? Optional.empty() : queue.tables().find(QueueTables.SEEN, Key.of(id));
         if (seen.isPresent() && queue.nowMillis() < seen.get().untilMillis) {
@@ -98,6 +97,12 @@ public final class Publisher {
                     publication.deduplication().orElseThrow().windowMillis());
         }
         return new Receipt(messageId, endpointUrl, false);
+    }
+
+    /** A URL has no space, so the key is unambiguous. */
+    @SuppressWarnings("EnumOrdinal") // A golden file pins the order of the constants.
+    private static String keyOf(Publication.Deduplication given, String endpointUrl) {
+        return given.kind().ordinal() + " " + endpointUrl + " " + given.id();
     }
 
     private void beginWindow(String id, Optional<Seen> old, String messageId, long windowMillis) {
@@ -133,8 +138,13 @@ public final class Publisher {
         checkQuotas(spec.target(), dueMillis - queue.nowMillis());
         spec.callback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
         spec.failureCallback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
+        checkDailyQuota(1);
+    }
+
+    /** Throws if today has had a multiple of the daily quota of messages. */
+    public void checkDailyQuota(int factor) {
         long messagesPerDay = queue.messagesPerDay();
-        if (messagesPerDay > 0 && queue.totals().today().published() >= messagesPerDay) {
+        if (messagesPerDay > 0 && queue.totals().today().published() / factor >= messagesPerDay) {
             throw QueueError.THROTTLED.because("daily quota of " + messagesPerDay + " messages exceeded");
         }
     }

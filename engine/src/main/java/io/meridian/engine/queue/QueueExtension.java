@@ -28,6 +28,9 @@ public interface QueueExtension {
     /** Runs at the end of each write, so it must be cheap. */
     default void afterWrite(QueueState queue) {}
 
+    /** Runs after a write has resumed a paused queue. */
+    default void onResumed(QueueState queue) {}
+
     /** Handles an alarm if its kind is this feature's. The alarm has been removed. */
     default void onAlarm(QueueState queue, Timers.Alarm alarm) {}
 

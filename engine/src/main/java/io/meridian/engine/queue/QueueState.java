@@ -50,7 +50,11 @@ public final class QueueState {
             limits.ifPresent(
                     given -> totals.limits = keys.ownMessagesPerDay() > 0 ? given.withMessagesPerDay(0) : given);
             new ClockJumps(this).detect();
+            boolean wasPaused = totals.isPaused;
             R result = operation.run(this);
+            if (wasPaused && !totals.isPaused) {
+                extensions.forEach(extension -> extension.onResumed(this));
+            }
             boolean isClaimable = lanes().hasClaimable();
             if (isClaimable != totals.isClaimable) {
                 totals.isClaimable = isClaimable;

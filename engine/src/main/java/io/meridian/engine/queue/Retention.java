@@ -14,7 +14,10 @@ public final class Retention {
     public static final long RECENT_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     /** About what a row takes besides its value. */
-    static final long ROW_BYTES = 48;
+    public static final long ROW_BYTES = 48;
+
+    /** The expiry of something that is to be removed without delay. */
+    public static final long AT_ONCE = 1;
 
     private static final int ROWS_PER_MESSAGE = 4;
     private static final int LETTERS_MAX = 1_000;
@@ -23,7 +26,6 @@ public final class Retention {
     private static final int ROWS_MAX = 8_000;
 
     private static final long STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
-    private static final long AT_ONCE = 1;
 
     private final QueueState queue;
     private final Tables tables;
@@ -74,9 +76,8 @@ public final class Retention {
         }
     }
 
-    /** A paused queue keeps its letters, or one that is restored from an old backup would lose them at once. */
     private long nextLetterExpiryMillis() {
-        return queue.totals().deadLetters == 0 || queue.totals().isPaused
+        return queue.totals().deadLetters == 0
                 ? Alarms.NEVER
                 : queue.deadLetters()
                         .expiryOf(queue.deadLetters().oldest().orElseThrow().millis());
@@ -118,10 +119,15 @@ public final class Retention {
         long expiryMillis = Math.min(
                 nextLetterExpiryMillis(),
                 totals.logBytes == 0 ? Alarms.NEVER : expiryOf(oldestRetired().value()));
-        long dueMillis = expiryMillis == Alarms.NEVER
-                ? 0
-                : expiryMillis == AT_ONCE ? AT_ONCE : Timers.coarse(expiryMillis, STEP_MILLIS);
+        long dueMillis = alarmMillisOf(expiryMillis);
         queue.timers().move(Timers.Alarm.of(Timers.Kind.RETENTION, 0), totals.retentionAlarmMillis, dueMillis);
         totals.retentionAlarmMillis = dueMillis;
+    }
+
+    /** The time of the alarm for an expiry; 0 for none. */
+    public static long alarmMillisOf(long expiryMillis) {
+        return expiryMillis == Alarms.NEVER
+                ? 0
+                : expiryMillis == AT_ONCE ? AT_ONCE : Timers.coarse(expiryMillis, STEP_MILLIS);
     }
 }

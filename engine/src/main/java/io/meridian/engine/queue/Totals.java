@@ -31,6 +31,7 @@ public final class Totals {
     long changedMillis;
     long lettersKeptUntilMillis;
     private long timeOrderedFrom;
+    private long deadRuns;
 
     /**
      * The stored form.
@@ -42,6 +43,7 @@ public final class Totals {
      * @param changedMillis when the queue last changed
      * @param timeOrderedFrom the first number since the clock last stepped back; from it on, numbers rise with time
      * @param lettersKeptUntilMillis no dead letter expires before it; see {@link ClockJumps}
+     * @param deadRuns the failed workflow runs in the dead-letter queue; {@code deadLetters} counts only messages
      */
     public record Stored(
             long lastNumber,
@@ -55,7 +57,13 @@ public final class Totals {
             QueueLimits limits,
             long changedMillis,
             long timeOrderedFrom,
-            long lettersKeptUntilMillis) {}
+            long lettersKeptUntilMillis,
+            long deadRuns) {
+        /** The failed messages and workflow runs together, as operators see them. */
+        public long allDeadLetters() {
+            return deadLetters + deadRuns;
+        }
+    }
 
     Totals(Tables tables, long nowMillis, QueueUsage usage) {
         this.usage = usage;
@@ -64,7 +72,7 @@ public final class Totals {
         this.nowMillis = nowMillis;
         this.day = TimeUnit.MILLISECONDS.toDays(nowMillis);
         this.before = tables.find(QueueTables.TOTALS, Key.ROOT)
-                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL, 0, 0, 0));
+                .orElseGet(() -> new Stored(0, 0, 0, 0, 0, 0, false, false, QueueLimits.INITIAL, 0, 0, 0, 0));
         this.lastNumber = before.lastNumber;
         this.unfinished = before.unfinished;
         this.active = before.active;
@@ -77,6 +85,7 @@ public final class Totals {
         this.changedMillis = before.changedMillis;
         this.timeOrderedFrom = before.timeOrderedFrom;
         this.lettersKeptUntilMillis = before.lettersKeptUntilMillis;
+        this.deadRuns = before.deadRuns;
     }
 
     public Stored current() {
@@ -92,7 +101,16 @@ public final class Totals {
                 limits,
                 changedMillis,
                 timeOrderedFrom,
-                lettersKeptUntilMillis);
+                lettersKeptUntilMillis,
+                deadRuns);
+    }
+
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public void addDeadRuns(int count) {
+        deadRuns += count;
     }
 
     /** Pauses or resumes all deliveries. */
@@ -109,7 +127,7 @@ public final class Totals {
     /** The usage, with what this operation has counted and changed so far. */
     public QueueUsage usage() {
         Pause pause = !isPaused ? Pause.NONE : isPausedByRestore ? Pause.RESTORED : Pause.REQUESTED;
-        return usage.with(new QueueUsage.Status(unfinished - active, deadLetters, pause));
+        return usage.with(new QueueUsage.Status(unfinished - active, deadLetters + deadRuns, pause));
     }
 
     void count(DailyCounts more) {

@@ -25,6 +25,9 @@ public interface QueueCall {
     /** Sets what is added to the error of a later operation, to say what the request has already done. */
     void noteProgress(String progress);
 
+    /** Whether the caller has {@link QueueEndpoint.Right#WRITE}, whatever the endpoint needs. */
+    boolean mayWrite();
+
     QueueLimits limits();
 
     /** The client's address, as far as trusted proxies have reported it. */

@@ -150,7 +150,7 @@ public final class QueueGateway {
     }
 
     private Response run(QueueEndpoint endpoint, Request request, RequestSession session, HandlerBudget.Permit permit) {
-        SessionCall call = new SessionCall(request, session, permit, backend);
+        SessionCall call = new SessionCall(request, session, permit, backend, rights);
         Response response;
         try {
             response = endpoint.handler().handle(call);

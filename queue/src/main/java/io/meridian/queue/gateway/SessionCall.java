@@ -10,6 +10,7 @@ import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.router.service.RequestSession;
 import io.netty.util.NetUtil;
@@ -28,15 +29,22 @@ final class SessionCall implements QueueCall {
     private final QueuePolicy policy;
     private final HandlerBudget.Permit permit;
     private final QueueGateway.Backend backend;
+    private final QueueRights rights;
     private boolean hasWritten;
     private String progress = "";
 
-    SessionCall(Request request, RequestSession session, HandlerBudget.Permit permit, QueueGateway.Backend backend) {
+    SessionCall(
+            Request request,
+            RequestSession session,
+            HandlerBudget.Permit permit,
+            QueueGateway.Backend backend,
+            QueueRights rights) {
         this.request = request;
         this.session = session;
         this.policy = backend.policies().of(session.access().definition());
         this.permit = permit;
         this.backend = backend;
+        this.rights = rights;
     }
 
     @Override
@@ -81,6 +89,11 @@ final class SessionCall implements QueueCall {
         return progress.isEmpty()
                 ? error
                 : new HttpException(error.status(), error.getMessage() + "; " + progress, error.headers());
+    }
+
+    @Override
+    public boolean mayWrite() {
+        return rights.allows(session.access(), QueueEndpoint.Right.WRITE);
     }
 
     @Override

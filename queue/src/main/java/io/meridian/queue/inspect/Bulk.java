@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.inspect;
 
-import io.meridian.engine.CommandException;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.inspect.Cursor;
-import io.meridian.engine.queue.inspect.Filter;
-import io.meridian.engine.queue.inspect.Match;
 import io.meridian.queue.api.QueueCall;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +30,6 @@ public final class Bulk {
         this.outcome = outcome;
     }
 
-    /** The error of a step, which says what earlier steps have done, if anything. */
-    public static RuntimeException failedAfter(long done, String outcome, RuntimeException cause) {
-        return done > 0 && cause instanceof CommandException
-                ? new CommandException(cause.getMessage() + "; " + done + " " + outcome + " before this error")
-                : cause;
-    }
-
     public <R> R run(QueueOperation<R> step) {
         return steps.run(step);
     }
@@ -65,15 +55,15 @@ public final class Bulk {
     }
 
     /**
-     * Passes the matches to an action a page at a time, without their bodies.
+     * Passes the matches to an action a page at a time.
      *
      * @return the rest of the list, if the limit was reached first
      */
-    Optional<Cursor> forEachPage(Filter filter, Cursor start, long limit, Consumer<List<Match>> action) {
+    public <T> Optional<Cursor> forEachPage(Page.Source<T> source, Cursor start, long limit, Consumer<List<T>> action) {
         Optional<Cursor> rest = Optional.of(start);
         long left = limit;
         while (left > 0 && rest.isPresent()) {
-            Page page = Page.read(steps, filter, rest.get(), (int) Math.min(left, Parameters.COUNT_MAX), 0);
+            Page<T> page = Page.read(steps, source, rest.get(), (int) Math.min(left, Parameters.COUNT_MAX));
             action.accept(page.matches());
             call.releaseResults();
             left -= page.matches().size();

@@ -23,7 +23,7 @@ public final class Cancellation {
     public static long matching(QueueCall call, Filter filter) {
         Bulk bulk = new Bulk(call, OUTCOME);
         var _ = bulk.forEachPage(
-                filter,
+                Page.ofMessages(filter, 0),
                 Cursor.start(Listing.MESSAGES, false),
                 Long.MAX_VALUE,
                 matches -> bulk.inSteps(

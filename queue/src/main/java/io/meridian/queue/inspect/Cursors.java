@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.inspect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.model.QueueError;
 import java.util.Base64;
+import java.util.Optional;
 
 /** Turns a position in a list into opaque text, and back. A forged cursor can only name another position. */
 public final class Cursors {
@@ -14,6 +17,12 @@ public final class Cursors {
     private static final String PREFIX = "c";
 
     private Cursors() {}
+
+    /** Adds the cursor to a response, unless the list has ended. */
+    public static ObjectNode addTo(ObjectNode json, Optional<Cursor> rest) {
+        rest.ifPresent(cursor -> json.put("cursor", encode(cursor)));
+        return json;
+    }
 
     /** Encodes a record that {@link Codec} supports. */
     public static String encode(Record position) {

@@ -8,6 +8,7 @@ import io.meridian.engine.queue.inspect.DeadLetterOperations;
 import io.meridian.engine.queue.inspect.DeadLetterOperations.DeleteDeadLetters;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
+import io.meridian.engine.queue.inspect.Match;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
@@ -22,7 +23,6 @@ import java.util.stream.Stream;
 /** Lists, deletes and retries the dead letters of messages. Workflow runs have their own. */
 public final class DeadLetterEndpoints {
     public static final List<QueueEndpoint> ALL = List.of(
-            QueueEndpoint.get("/v2/dlq", DeadLetterEndpoints::list),
             QueueEndpoint.get("/v2/dlq/{id}", DeadLetterEndpoints::get),
             QueueEndpoint.delete("/v2/dlq/{id}", DeadLetterEndpoints::delete),
             QueueEndpoint.delete("/v2/dlq", DeadLetterEndpoints::deleteMany),
@@ -37,7 +37,7 @@ public final class DeadLetterEndpoints {
 
     private DeadLetterEndpoints() {}
 
-    /** Answers {@code GET /v2/dlq}, unless it asks for workflow runs. */
+    /** Answers {@code GET /v2/dlq}. The route is among those of workflows, because it can list runs too. */
     public static Response list(QueueCall call) {
         Selection selection = selectionOf(call, LIST_PARAMETERS);
         if (!selection.parameters().one("source").orElse("qstash").equals("qstash")) {
@@ -49,7 +49,11 @@ public final class DeadLetterEndpoints {
     private static Response get(QueueCall call) {
         String id = idOf(call);
         Filter filter = Filter.ALL.and(Filter.Field.DEAD_LETTER_ID, List.of(id));
-        Page page = Page.read(new Steps(call), filter, Cursor.start(Listing.DEAD_LETTERS, true), 1, Integer.MAX_VALUE);
+        Page<Match> page = Page.read(
+                new Steps(call),
+                Page.ofMessages(filter, Integer.MAX_VALUE),
+                Cursor.start(Listing.DEAD_LETTERS, true),
+                1);
         return Json.ok(page.matches().stream()
                 .findFirst()
                 .map(MatchJson::deadLetter)
@@ -67,10 +71,10 @@ public final class DeadLetterEndpoints {
     /** Without a count, deletes all matches. */
     private static Response deleteMany(QueueCall call) {
         Selection selection = selectionOf(call, BULK_PARAMETERS);
-        long limit = selection.parameters().has("count") ? selection.count() : Long.MAX_VALUE;
+        long limit = selection.parameters().limit();
         Bulk bulk = new Bulk(call, "dead letters were deleted");
         Optional<Cursor> rest = bulk.forEachPage(
-                selection.filter(),
+                Page.ofMessages(selection.filter(), 0),
                 selection.start(false),
                 limit,
                 matches -> bulk.inSteps(
@@ -79,7 +83,7 @@ public final class DeadLetterEndpoints {
                                 .toList(),
                         DeadLetterOperations.IDS_MAX,
                         DeleteDeadLetters::new));
-        return Json.ok(MatchJson.withCursor(Json.object().put("deleted", bulk.done()), rest));
+        return Json.ok(Cursors.addTo(Json.object().put("deleted", bulk.done()), rest));
     }
 
     private static Response retry(QueueCall call) {
@@ -102,7 +106,7 @@ public final class DeadLetterEndpoints {
         ObjectNode json = Json.object();
         ArrayNode responses = json.putArray("responses");
         result.messageIds().forEach(id -> responses.addObject().put("messageId", id));
-        return Json.response(HttpResponseStatus.CREATED, MatchJson.withCursor(json, result.rest()));
+        return Json.response(HttpResponseStatus.CREATED, Cursors.addTo(json, result.rest()));
     }
 
     private static Selection selectionOf(QueueCall call, Set<String> known) {

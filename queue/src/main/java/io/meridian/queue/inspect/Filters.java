@@ -44,7 +44,7 @@ public final class Filters {
         return Stream.concat(COMMON.stream(), Arrays.stream(more)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Reads the {@link #COMMON} parameters. */
+    /** Reads the {@link #COMMON} parameters, and the condition on a response's status. */
     public static Filter parse(Parameters parameters) {
         long fromMillis = dateOf(parameters, "fromDate").orElse(0L);
         long toMillis = dateOf(parameters, "toDate").orElse(Long.MAX_VALUE);
@@ -57,17 +57,17 @@ public final class Filters {
         }
         filter = and(filter, Field.URL, parameters.unsplit("url").stream());
         filter = and(filter, Field.HOST, parameters.list("host").stream().map(host -> host.toLowerCase(Locale.ROOT)));
-        return and(filter, Field.PATH, pathsOf(parameters).stream());
-    }
-
-    /** Reads the conditions on a response's status, an event's state and a message's stage as well. */
-    static Filter parseWithOutcome(Parameters parameters) {
-        Filter filter = parse(parameters);
         filter = and(
                 filter,
                 Field.RESPONSE_STATUS,
                 parameters.list("responseStatus").stream()
                         .map(status -> Long.toString(Parameters.numberOf("responseStatus", status))));
+        return and(filter, Field.PATH, pathsOf(parameters).stream());
+    }
+
+    /** Reads the conditions on an event's state and a message's stage as well. */
+    static Filter parseWithOutcome(Parameters parameters) {
+        Filter filter = parse(parameters);
         filter = and(filter, Field.STATE, parameters.list("state").stream().flatMap(Filters::statesOf));
         return and(filter, Field.STAGE, parameters.list("stage").stream().map(Filters::stageOf));
     }
@@ -107,14 +107,16 @@ public final class Filters {
     }
 
     private static String stageOf(String given) {
-        return oneOf(
-                "stage",
-                given.toUpperCase(Locale.ROOT),
-                Arrays.stream(Progress.Stage.values()).filter(stage -> !stage.isFinal()));
+        return oneOf("stage", given, Arrays.stream(Progress.Stage.values()).filter(stage -> !stage.isFinal()));
     }
 
     private static String oneOf(String parameter, String name, Stream<? extends Enum<?>> constants) {
-        List<String> names = constants.map(constant -> constant.name()).toList();
+        return oneOf(parameter, name, constants.map(constant -> constant.name()).toList());
+    }
+
+    /** The name that a parameter's value stands for, in any case. */
+    public static String oneOf(String parameter, String given, List<String> names) {
+        String name = given.toUpperCase(Locale.ROOT);
         if (!names.contains(name)) {
             throw Parameters.invalid(parameter, "must be one of " + String.join(", ", names));
         }

@@ -4,7 +4,6 @@ package io.meridian.queue.inspect;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Match;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.DeadLetter;
@@ -17,7 +16,6 @@ import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.json.Redaction;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The JSON of messages, dead letters and events. {@link MessageJson} and {@link Redaction} hide what is redacted. */
@@ -27,16 +25,11 @@ final class MatchJson {
 
     private MatchJson() {}
 
-    static ObjectNode page(String field, Page page, Function<Match, ObjectNode> render) {
+    static ObjectNode page(String field, Page<Match> page, Function<Match, ObjectNode> render) {
         ObjectNode json = Json.object();
         ArrayNode items = json.putArray(field);
         page.matches().forEach(match -> items.add(render.apply(match)));
-        return withCursor(json, page.rest());
-    }
-
-    static ObjectNode withCursor(ObjectNode json, Optional<Cursor> rest) {
-        rest.ifPresent(cursor -> json.put("cursor", Cursors.encode(cursor)));
-        return json;
+        return Cursors.addTo(json, page.rest());
     }
 
     static ObjectNode message(Match match) {
@@ -100,7 +93,7 @@ final class MatchJson {
     }
 
     /** A page's events, grouped by their messages. Other pages may have further events of the same messages. */
-    static ArrayNode eventsByMessage(Page page) {
+    static ArrayNode eventsByMessage(Page<Match> page) {
         ArrayNode messages = Json.array();
         Map<String, ArrayNode> events = new HashMap<>();
         for (Match match : page.matches()) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
+import io.meridian.engine.queue.inspect.Match;
 import io.meridian.engine.queue.inspect.MessageOperations.CancelMessages;
 import io.meridian.engine.queue.inspect.MessageOperations.ExpediteMessage;
 import io.meridian.engine.queue.inspect.MessageOperations.ReadMessage;
@@ -86,7 +87,8 @@ public final class MessageEndpoints {
     }
 
     private static Response listEvents(QueueCall call) {
-        Page page = new Selection(Parameters.of(call.request(), EVENT_PARAMETERS), Listing.EVENTS).readPage(call);
+        Page<Match> page =
+                new Selection(Parameters.of(call.request(), EVENT_PARAMETERS), Listing.EVENTS).readPage(call);
         return Json.ok(MatchJson.page("events", page, MatchJson::event));
     }
 
@@ -96,9 +98,9 @@ public final class MessageEndpoints {
         if (!parameters.one(GROUP_BY).orElse(MESSAGE_ID).equals(MESSAGE_ID)) {
             throw QueueError.INVALID.because(GROUP_BY + " must be " + MESSAGE_ID);
         }
-        Page page = new Selection(parameters, Listing.EVENTS).readPage(call);
+        Page<Match> page = new Selection(parameters, Listing.EVENTS).readPage(call);
         ObjectNode json = parameters.has(GROUP_BY)
-                ? MatchJson.withCursor(Json.object(), page.rest())
+                ? Cursors.addTo(Json.object(), page.rest())
                 : MatchJson.page("logs", page, MatchJson::event);
         if (parameters.has(GROUP_BY) || parameters.has(MESSAGE_ID)) {
             json.set("messages", MatchJson.eventsByMessage(page));
@@ -107,7 +109,8 @@ public final class MessageEndpoints {
     }
 
     private static Response listUnfinished(QueueCall call) {
-        Page page = new Selection(Parameters.of(call.request(), LIST_PARAMETERS), Listing.MESSAGES).readPage(call);
+        Page<Match> page =
+                new Selection(Parameters.of(call.request(), LIST_PARAMETERS), Listing.MESSAGES).readPage(call);
         return Json.ok(MatchJson.page("messages", page, MatchJson::progress));
     }
 

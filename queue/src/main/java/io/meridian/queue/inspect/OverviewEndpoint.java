@@ -28,7 +28,8 @@ public final class OverviewEndpoint {
                 .put("time", call.nowMillis())
                 .put("backlog", totals.unfinished() - totals.active())
                 .put("active", totals.active())
-                .put("deadLetters", totals.deadLetters())
+                .put("deadLetters", totals.allDeadLetters())
+                .put("deadRuns", totals.deadRuns())
                 .put("logBytes", totals.logBytes())
                 .put("paused", totals.isPaused());
         json.set("limits", jsonOf(call.limits()));

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.inspect;
 
+import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Match;
 import io.meridian.engine.queue.inspect.Search;
-import io.meridian.engine.queue.inspect.Slice;
+import io.meridian.engine.queue.inspect.SearchResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,28 +16,38 @@ import java.util.Optional;
  *
  * @param rest empty on the last page
  */
-record Page(List<Match> matches, Optional<Cursor> rest) {
-    /** A page takes no further match once it has this many bytes, so it exceeds them by at most one message. */
+public record Page<T>(List<T> matches, Optional<Cursor> rest) {
+    /** A page takes no further match once it has this many bytes, so it exceeds them by at most one match. */
     private static final long BYTES_MAX = 4 << 20;
 
     /** After this many reads a page that has a match is returned, although it is not full. */
     private static final int PATIENT_READS = 100;
 
+    /** Makes the reads of one list. */
+    @FunctionalInterface
+    public interface Source<T> {
+        QueueOperation<? extends SearchResult<T>> readAt(Cursor cursor, int count, long bytesMax);
+    }
+
+    /** The source of messages, dead letters or events. */
+    static Source<Match> ofMessages(Filter filter, int bodyBytesMax) {
+        return (cursor, count, bytesMax) -> new Search(filter, cursor, count, bytesMax, bodyBytesMax);
+    }
+
     /**
      * Reads until the page is full and another match follows, or until the list ends. Clients take an empty page for
      * the end, so a page is empty only there.
      */
-    static Page read(Steps steps, Filter filter, Cursor start, int count, int bodyBytesMax) {
-        List<Match> matches = new ArrayList<>();
+    public static <T> Page<T> read(Steps steps, Source<T> source, Cursor start, int count) {
+        List<T> matches = new ArrayList<>();
         long bytes = 0;
         Cursor cursor = start;
         for (int reads = 1; ; reads++) {
-            Slice slice =
-                    steps.run(new Search(filter, cursor, count - matches.size(), BYTES_MAX - bytes, bodyBytesMax));
+            SearchResult<T> slice = steps.run(source.readAt(cursor, count - matches.size(), BYTES_MAX - bytes));
             matches.addAll(slice.matches());
             bytes += slice.bytes();
             if (slice.rest().isEmpty() || slice.isFull() || (reads >= PATIENT_READS && !matches.isEmpty())) {
-                return new Page(matches, slice.rest());
+                return new Page<>(matches, slice.rest());
             }
             cursor = slice.rest().get();
         }

@@ -213,6 +213,11 @@ public final class Parameters {
         return (int) Math.min(count, COUNT_MAX);
     }
 
+    /** How many items a bulk operation may change: its {@link #count}, or else all. */
+    public long limit() {
+        return has("count") ? count(COUNT_MAX) : Long.MAX_VALUE;
+    }
+
     public boolean isEarliestFirst(boolean ifAbsent) {
         return one("order")
                 .map(order -> switch (order) {

@@ -35,7 +35,8 @@ final class Redelivery {
     }
 
     Result ofMatching(Filter filter, Cursor start, int count) {
-        Optional<Cursor> rest = bulk.forEachPage(filter, start, count, matches -> retry(matches, List.of()));
+        Optional<Cursor> rest =
+                bulk.forEachPage(Page.ofMessages(filter, 0), start, count, matches -> retry(matches, List.of()));
         return new Result(List.copyOf(messageIdByLetter.values()), rest);
     }
 
@@ -43,7 +44,10 @@ final class Redelivery {
     List<String> ofNamed(List<String> ids) {
         Filter filter = Filter.ALL.and(Filter.Field.DEAD_LETTER_ID, ids);
         var _ = bulk.forEachPage(
-                filter, Cursor.start(Listing.DEAD_LETTERS, true), ids.size(), matches -> retry(matches, ids));
+                Page.ofMessages(filter, 0),
+                Cursor.start(Listing.DEAD_LETTERS, true),
+                ids.size(),
+                matches -> retry(matches, ids));
         List<String> messageIds = new ArrayList<>();
         for (String id : ids) {
             String messageId = messageIdByLetter.get(id);

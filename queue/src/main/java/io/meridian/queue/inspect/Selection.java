@@ -5,11 +5,12 @@ import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.inspect.Listing;
+import io.meridian.engine.queue.inspect.Match;
 import io.meridian.queue.api.QueueCall;
 import java.util.Optional;
 
 /** What a request selects from a list, and where in the list it starts. */
-record Selection(Parameters parameters, Listing listing) {
+public record Selection(Parameters parameters, Listing listing) {
     static final String MESSAGE_IDS = "messageIds";
     static final String DEAD_LETTER_IDS = "dlqIds";
 
@@ -33,7 +34,7 @@ record Selection(Parameters parameters, Listing listing) {
     }
 
     /** A cursor keeps the order of its first page. */
-    Cursor start(boolean isEarliestFirstByDefault) {
+    public Cursor start(boolean isEarliestFirstByDefault) {
         Cursor first = Cursor.start(listing, parameters.isEarliestFirst(isEarliestFirstByDefault));
         Cursor cursor = timeInCursor().isPresent()
                 ? first
@@ -50,15 +51,16 @@ record Selection(Parameters parameters, Listing listing) {
         return parameters.count(hasIds ? Parameters.COUNT_MAX : DEFAULT_COUNT);
     }
 
-    Page readPage(QueueCall call) {
+    Page<Match> readPage(QueueCall call) {
         Filter filter = filter();
         long toMillis = timeInCursor().filter(millis -> millis > 0).orElse(Long.MAX_VALUE);
         return Page.read(
                 new Steps(call),
-                filter.between(filter.fromMillis(), Math.min(filter.toMillis(), toMillis)),
+                Page.ofMessages(
+                        filter.between(filter.fromMillis(), Math.min(filter.toMillis(), toMillis)),
+                        bodyBytesMax(parameters)),
                 start(false),
-                count(),
-                bodyBytesMax(parameters));
+                count());
     }
 
     /** The log's cursor used to be a time, and the JavaScript SDK still takes a number. 0 stands for the start. */

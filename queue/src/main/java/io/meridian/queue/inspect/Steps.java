@@ -11,18 +11,18 @@ import java.time.Duration;
  * Runs the operations of a request that may need thousands. Such a request can use up its database's rate limit or time
  * budget by itself, and would do so again if the client repeated it, so all steps but the first wait while it is busy.
  */
-final class Steps {
+public final class Steps {
     private static final Duration PAUSE = Duration.ofMillis(250);
     private static final int PAUSES_PER_STEP_MAX = 40;
 
     private final QueueCall call;
     private boolean hasBegun;
 
-    Steps(QueueCall call) {
+    public Steps(QueueCall call) {
         this.call = call;
     }
 
-    <R> R run(QueueOperation<R> operation) {
+    public <R> R run(QueueOperation<R> operation) {
         for (int pauses = 0; ; pauses++) {
             try {
                 R result = call.run(operation);
@@ -30,7 +30,7 @@ final class Steps {
                 return result;
             } catch (CommandException refused) {
                 boolean mayWait = hasBegun && refused.reply().kind() == FailureKind.BUSY;
-                if (!mayWait || pauses == PAUSES_PER_STEP_MAX || !pause()) {
+                if (!mayWait || pauses == PAUSES_PER_STEP_MAX || !pause(PAUSE)) {
                     throw refused;
                 }
             }
@@ -38,9 +38,9 @@ final class Steps {
     }
 
     /** Returns false if the thread was interrupted. */
-    private static boolean pause() {
+    public static boolean pause(Duration duration) {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(duration);
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

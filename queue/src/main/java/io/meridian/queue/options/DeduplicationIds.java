@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Derives deduplication ids. Each starts with a control character, which no id of a client can contain. */
+/** Derives deduplication ids from messages. */
 final class DeduplicationIds {
     private DeduplicationIds() {}
 
@@ -21,7 +21,7 @@ final class DeduplicationIds {
                 .map(header -> new Header(header.name().toLowerCase(Locale.ROOT), header.value()))
                 .sorted(Comparator.comparing(Header::name))
                 .forEach(header -> parts.add(header.name() + ":" + header.value()));
-        return "\u0001" + hashOf(parts, spec.body());
+        return hashOf(parts, spec.body());
     }
 
     /**
@@ -35,7 +35,7 @@ final class DeduplicationIds {
                 spec.target().url(),
                 spec.target().method(),
                 spec.queue());
-        return "\u0002" + hashOf(parts, spec.body());
+        return hashOf(parts, spec.body());
     }
 
     /** The encoding is unambiguous, because a hash has a fixed length and no part contains a line break. */

@@ -10,6 +10,7 @@ import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.Publication.Deduplication.Kind;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.RetryDelay;
 import io.meridian.engine.queue.model.Target;
@@ -63,7 +64,7 @@ public final class MessageOptions {
 
     /** Adds the headers whose names are not given yet. */
     public MessageOptions withDefaults(List<Header> defaults) {
-        return defaults.isEmpty() ? this : of(merged(of(defaults).headers, headers));
+        return defaults.isEmpty() ? this : of(Header.merged(of(defaults).headers, headers));
     }
 
     /** All headers, including those that are not options. */
@@ -129,7 +130,7 @@ public final class MessageOptions {
                 .filter(header -> hasPrefix(header.name(), forward))
                 .map(header -> new Header(header.name().substring(forward.length()), header.value()))
                 .toList();
-        List<Header> forwarded = merged(base.headers(), given).stream()
+        List<Header> forwarded = Header.merged(base.headers(), given).stream()
                 .filter(header -> !ForwardedHeaders.isTransport(header.name()))
                 .toList();
         Optional<String> retryDelay = find(prefix + "Retry-Delay");
@@ -187,11 +188,18 @@ public final class MessageOptions {
         long windowMillis = deduplicationWindowMillis();
         return find("Upstash-Deduplication-Id")
                 .map(id -> Names.requireId("Upstash-Deduplication-Id", id))
-                .or(() -> isByContent ? Optional.of(DeduplicationIds.ofContent(spec)) : Optional.empty())
-                .map(id -> new Publication.Deduplication(id, windowMillis));
+                .map(id -> new Publication.Deduplication(id, windowMillis))
+                .or(() -> isByContent
+                        ? Optional.of(deduplicationBy(Kind.CONTENT, DeduplicationIds.ofContent(spec)))
+                        : Optional.empty());
     }
 
-    long deduplicationWindowMillis() {
+    /** Deduplicates by an id, within the window that the options give. */
+    public Publication.Deduplication deduplicationBy(Kind kind, String id) {
+        return new Publication.Deduplication(kind, id, deduplicationWindowMillis());
+    }
+
+    private long deduplicationWindowMillis() {
         String name = "Upstash-Deduplication-Window";
         return find(name)
                 .map(window -> Publication.Deduplication.windowOf(name, window))
@@ -211,16 +219,6 @@ public final class MessageOptions {
                 .flatMap(header -> Arrays.stream(header.value().split(",", -1)))
                 .map(String::trim)
                 .filter(element -> !element.isEmpty())
-                .toList();
-    }
-
-    /** The overrides, after those headers of the base that have other names. */
-    private static List<Header> merged(List<Header> base, List<Header> overrides) {
-        return Stream.concat(
-                        base.stream()
-                                .filter(header ->
-                                        Header.find(overrides, header.name()).isEmpty()),
-                        overrides.stream())
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Origin;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.Publication.Deduplication.Kind;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.http.Request;
@@ -26,6 +27,8 @@ import java.util.Optional;
  * @param queue the FIFO queue; empty for none
  */
 public record PublishRequest(String destination, String queue, MessageOptions options, Bytes body) {
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
     /** Reads a request whose route ends with the parameter {@code {destination...}}. */
     public static PublishRequest of(Request request) {
         String path = request.rawPathParameter("destination");
@@ -98,10 +101,12 @@ public record PublishRequest(String destination, String queue, MessageOptions op
             return publication;
         }
         String id = DeduplicationIds.ofIdempotencyKey(key, position, publication.spec());
-        return new Publication(
-                publication.spec(),
-                publication.delayMillis(),
-                publication.notBeforeMillis(),
-                Optional.of(new Publication.Deduplication(id, options.deduplicationWindowMillis())));
+        return publication.withDefault(options.deduplicationBy(Kind.IDEMPOTENCY_KEY, id));
+    }
+
+    /** The request's Idempotency-Key, which covers all items of a batch. */
+    public static Optional<String> idempotencyKeyOf(Request request) {
+        return Optional.ofNullable(request.headers().get(IDEMPOTENCY_KEY))
+                .map(key -> Names.requireId(IDEMPOTENCY_KEY, ForwardedHeaders.textOf(key)));
     }
 }

@@ -8,7 +8,6 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.family.queue.ReadGroupDefaults;
 import io.meridian.engine.family.queue.WorkflowBatches;
 import io.meridian.engine.queue.Publisher;
-import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
@@ -39,8 +38,6 @@ public final class PublishEndpoints {
             QueueEndpoint.post("/v1/publish/{destination...}", PublishEndpoints::publish),
             QueueEndpoint.post("/v2/enqueue/{queue}/{destination...}", PublishEndpoints::enqueue),
             QueueEndpoint.post("/v2/batch", PublishEndpoints::batch));
-
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private PublishEndpoints() {}
 
@@ -75,9 +72,7 @@ public final class PublishEndpoints {
 
     /** Stores all of the messages or none, and returns the receipts of each. */
     private static List<List<Receipt>> store(QueueCall call, List<PublishRequest> requests) {
-        Optional<String> idempotencyKey = Optional.ofNullable(
-                        call.request().headers().get(IDEMPOTENCY_KEY))
-                .map(key -> Names.requireId(IDEMPOTENCY_KEY, ForwardedHeaders.textOf(key)));
+        Optional<String> idempotencyKey = PublishRequest.idempotencyKeyOf(call.request());
         Map<String, List<Header>> groupDefaults = new HashMap<>();
         List<Publication> publications = new ArrayList<>();
         List<WorkflowAction> actions = new ArrayList<>();

@@ -4,10 +4,11 @@ package io.meridian.queue.workflow;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.queue.inspect.Cursor;
+import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.DeadRunOperations;
-import io.meridian.engine.queue.workflow.RunQueries;
 import io.meridian.engine.queue.workflow.WorkflowLimits;
 import io.meridian.engine.queue.workflow.model.OptionChanges;
 import io.meridian.engine.queue.workflow.model.RunView;
@@ -15,13 +16,16 @@ import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.inspect.Bulk;
+import io.meridian.queue.inspect.Cursors;
 import io.meridian.queue.inspect.DeadLetterEndpoints;
 import io.meridian.queue.inspect.Parameters;
+import io.meridian.queue.inspect.Steps;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.MessageOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Lists, resumes, restarts and deletes the runs in the dead-letter queue. */
 final class DeadRunEndpoints {
@@ -44,6 +48,7 @@ final class DeadRunEndpoints {
 
     private static final int LIST_COUNT = 100;
     private static final int REVIVED_MAX = 50;
+    private static final String STARTED = "runs were started";
 
     private DeadRunEndpoints() {}
 
@@ -59,58 +64,53 @@ final class DeadRunEndpoints {
                 call, "responseStatus", "failureFunctionState", "cursor", "order", RunSearch.TRIM_BODY, more);
     }
 
-    private static Optional<RunQueries.Cursor> search(
-            QueueCall call, Parameters parameters, int count, RunSearch.Visitor visitor) {
-        return new RunSearch(call, RunQueries.Scope.DEAD, parameters, false)
-                .page(parameters.cursor(RunQueries.Cursor.class), count, visitor);
-    }
-
     private static Response list(QueueCall call) {
         Parameters parameters = parametersOf(call, "source");
-        ObjectNode page = Json.object();
-        ArrayNode letters = page.putArray("messages");
-        Optional<RunQueries.Cursor> next = search(call, parameters, parameters.count(LIST_COUNT), view -> {
-            Optional<ObjectNode> letter = letterOf(call, view);
-            letter.ifPresent(letters::add);
-            return letter.map(json -> Json.bytesOf(json).length).orElse(0);
-        });
-        return Json.ok(RunSearch.withCursor(page, next));
+        Steps reads = new Steps(call);
+        return Json.ok(new RunSearch(parameters, Listing.DEAD_RUNS)
+                .page(reads, "messages", parameters.count(LIST_COUNT), false, view -> letterOf(reads, view)));
     }
 
     private static Response read(QueueCall call) {
-        RunView view = call.run(new DeadRunOperations.ReadDeadRun(idOf(call)));
-        return Json.ok(letterOf(call, view).orElseThrow(() -> notFound(call)));
+        Steps reads = new Steps(call);
+        RunView view = reads.run(new DeadRunOperations.ReadDeadRun(idOf(call)));
+        return Json.ok(letterOf(reads, view).orElseThrow(() -> notFound(call)));
     }
 
-    private static Optional<ObjectNode> letterOf(QueueCall call, RunView view) {
-        return RunSearch.entriesOf(call, view.run(), 1).stream()
+    private static Optional<ObjectNode> letterOf(Steps reads, RunView view) {
+        return RunSearch.entriesOf(reads, view.run(), 1).stream()
                 .findFirst()
                 .map(payload -> RunJson.deadLetterOf(view, payload.body()));
     }
 
-    /** The dead letters that a request names, or else a page of those that match its filters. */
-    private record Selection(List<String> ids, boolean isNamed, Optional<RunQueries.Cursor> next) {}
-
-    private static Selection select(QueueCall call, Parameters parameters, int count) {
+    /** Passes on the ids that a request names, or else those of its matches; returns the rest of the list. */
+    private static Optional<Cursor> forEachPage(
+            Bulk bulk, Parameters parameters, long limit, Consumer<List<String>> action) {
         Optional<List<String>> named = parameters.ids("dlqIds");
         if (named.isPresent()) {
-            return new Selection(named.get(), true, Optional.empty());
+            action.accept(named.get());
+            return Optional.empty();
         }
-        List<String> ids = new ArrayList<>();
-        Optional<RunQueries.Cursor> next = search(call, parameters, count, view -> {
-            ids.add(view.failure().orElseThrow().deadLetterId());
-            call.releaseResults();
-            return 0;
-        });
-        return new Selection(ids, false, next);
+        RunSearch search = new RunSearch(parameters, Listing.DEAD_RUNS);
+        return bulk.forEachPage(
+                search.matches(false),
+                search.start(),
+                limit,
+                views -> action.accept(views.stream()
+                        .map(view -> view.failure().orElseThrow().deadLetterId())
+                        .toList()));
     }
 
+    /** Without a count, deletes all matches. */
     private static Response delete(QueueCall call) {
         Parameters parameters = parametersOf(call, "dlqIds");
-        Selection selection = select(call, parameters, parameters.count(Parameters.COUNT_MAX));
         Bulk deleted = new Bulk(call, "dead letters were deleted");
-        deleted.inSteps(selection.ids, WorkflowLimits.CHANGES_MAX, DeadRunOperations.DeleteDeadRuns::new);
-        return Json.ok(RunSearch.withCursor(Json.object().put("deleted", deleted.done()), selection.next));
+        Optional<Cursor> rest = forEachPage(
+                deleted,
+                parameters,
+                parameters.limit(),
+                ids -> deleted.inSteps(ids, WorkflowLimits.CHANGES_MAX, DeadRunOperations.DeleteDeadRuns::new));
+        return Json.ok(Cursors.addTo(Json.object().put("deleted", deleted.done()), rest));
     }
 
     private static Response deleteOne(QueueCall call) {
@@ -122,30 +122,33 @@ final class DeadRunEndpoints {
 
     private static Response revive(QueueCall call, boolean keepsResults) {
         Parameters parameters = parametersOf(call, "dlqIds");
-        Selection selection = select(call, parameters, Math.min(parameters.count(REVIVED_MAX), REVIVED_MAX));
-        if (selection.ids.size() > REVIVED_MAX) {
+        Bulk started = new Bulk(call, STARTED);
+        List<String> ids = new ArrayList<>();
+        Optional<Cursor> rest =
+                forEachPage(started, parameters, Math.min(parameters.limit(), REVIVED_MAX), ids::addAll);
+        if (ids.size() > REVIVED_MAX) {
             throw QueueError.INVALID.because("a request can resume or restart at most " + REVIVED_MAX + " runs");
         }
         ObjectNode json = Json.object();
-        json.set("workflowRuns", replace(call, selection, keepsResults));
-        return Json.ok(RunSearch.withCursor(json, selection.next));
+        json.set("workflowRuns", replace(call, started, ids, parameters.has("dlqIds"), keepsResults));
+        return Json.ok(Cursors.addTo(json, rest));
     }
 
     private static Response reviveOne(QueueCall call, boolean keepsResults) {
-        return Json.ok(replace(call, new Selection(List.of(idOf(call)), true, Optional.empty()), keepsResults)
+        return Json.ok(replace(call, new Bulk(call, STARTED), List.of(idOf(call)), true, keepsResults)
                 .get(0));
     }
 
-    private static ArrayNode replace(QueueCall call, Selection selection, boolean keepsResults) {
+    private static ArrayNode replace(
+            QueueCall call, Bulk started, List<String> ids, boolean needsAll, boolean keepsResults) {
         MessageOptions options = MessageOptions.of(call.request());
         OptionChanges changes = WorkflowActions.changesOf(call, options);
         long nowMillis = call.nowMillis();
         long delayMillis = options.applyTo(call, WorkflowActions.blank()).dueMillis(nowMillis) - nowMillis;
-        Bulk started = new Bulk(call, "runs were started");
         ArrayNode runs = Json.array();
-        for (List<String> rest = selection.ids; !rest.isEmpty(); ) {
-            DeadRunOperations.Revived revived = started.run(
-                    new DeadRunOperations.ReviveRuns(rest, keepsResults, selection.isNamed, changes, delayMillis));
+        for (List<String> rest = ids; !rest.isEmpty(); ) {
+            DeadRunOperations.Revived revived =
+                    started.run(new DeadRunOperations.ReviveRuns(rest, keepsResults, needsAll, changes, delayMillis));
             started.count(revived.runs().size());
             revived.runs().forEach(run -> runs.add(RunJson.of(run)));
             rest = rest.subList(revived.handled(), rest.size());

@@ -4,6 +4,7 @@ package io.meridian.queue.workflow;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.EntryList;
@@ -13,18 +14,25 @@ import io.meridian.engine.queue.workflow.WorkflowLimits;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.engine.queue.workflow.model.Start;
+import io.meridian.engine.queue.workflow.model.StepRecord;
 import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import io.meridian.http.HttpException;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
+import io.meridian.queue.common.Sha256;
 import io.meridian.queue.inspect.Bulk;
+import io.meridian.queue.inspect.Page;
 import io.meridian.queue.inspect.Parameters;
+import io.meridian.queue.inspect.Steps;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.PublishRequest;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -35,7 +43,9 @@ final class RunEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.post("/v2/trigger/{destination...}", RunEndpoints::trigger),
             QueueEndpoint.post("/v2/batch/trigger", RunEndpoints::triggerBatch),
-            QueueEndpoint.get("/v2/workflows/runs/{id}", RunEndpoints::fetch),
+            // The entries have the secrets of webhooks, with which anyone could change the run.
+            new QueueEndpoint(
+                    Set.of(HttpMethod.GET), "/v2/workflows/runs/{id}", QueueEndpoint.Right.WRITE, RunEndpoints::fetch),
             QueueEndpoint.delete("/v2/workflows/runs/{id}", RunEndpoints::end),
             QueueEndpoint.delete("/v2/workflows/runs", RunEndpoints::cancel),
             QueueEndpoint.get("/v2/workflows/events", RunEndpoints::log),
@@ -43,6 +53,7 @@ final class RunEndpoints {
             QueueEndpoint.get("/v2/meridian/workflows/runs/{id}", RunEndpoints::await));
 
     private static final int LOG_COUNT = 10;
+    private static final int ID_DIGITS = 32;
     private static final long WAIT_MILLIS_MAX = 30_000;
     private static final long POLL_MILLIS_MIN = 20;
     private static final long POLL_MILLIS_MAX = 500;
@@ -63,26 +74,36 @@ final class RunEndpoints {
     }
 
     private static List<RunOperations.Started> start(QueueCall call, List<PublishRequest> requests) {
+        Optional<String> key = PublishRequest.idempotencyKeyOf(call.request());
         List<Start> starts = new ArrayList<>();
         for (PublishRequest request : requests) {
-            String id = request.options()
-                    .find(WorkflowHeaders.RUN_ID)
-                    .orElseGet(() -> "wfr_" + UUID.randomUUID().toString().replace("-", ""));
+            String id =
+                    request.options().find(WorkflowHeaders.RUN_ID).orElseGet(() -> newId(key, starts.size(), request));
             starts.add(WorkflowActions.startOf(call, id, request, true));
         }
         return call.run(new RunOperations.TriggerRuns(starts));
     }
 
+    /** A request that is repeated with its idempotency key gets the same id, and is therefore deduplicated. */
+    private static String newId(Optional<String> idempotencyKey, int position, PublishRequest request) {
+        String identity = idempotencyKey
+                .map(key -> String.join(
+                        "\n", key, Integer.toString(position), request.destination(), Sha256.hexOf(request.body())))
+                .orElseGet(() -> UUID.randomUUID().toString());
+        return "wfr_" + Sha256.hexOf(Bytes.of(identity)).substring(0, ID_DIGITS);
+    }
+
     /** The SDK fetches a list that was too large to deliver. Status 404 tells it that the run is over. */
     private static Response fetch(QueueCall call) {
         String id = call.request().pathParameter("id");
-        RunView view = call.run(new RunQueries.ReadRun(id))
+        Steps reads = new Steps(call);
+        RunView view = reads.run(new RunQueries.ReadRun(id))
                 .filter(found -> found.ending().isEmpty())
                 .orElseThrow(() -> RunOperations.notFound(id));
         if (!EntryList.mayBeFetched(view.run())) {
             throw new HttpException(HttpResponseStatus.FORBIDDEN, "the entries of this run are redacted");
         }
-        List<Entry> entries = RunSearch.entriesOf(call, view.run(), view.entries());
+        List<Entry> entries = RunSearch.entriesOf(reads, view.run(), view.entries());
         if (entries.isEmpty()) {
             throw RunOperations.notFound(id);
         }
@@ -107,29 +128,23 @@ final class RunEndpoints {
 
     private static Response cancel(QueueCall call) {
         Parameters parameters = RunSearch.parametersOf(call, "workflowRunIds", "workflowUrlExactMatch");
-        RunSearch search =
-                new RunSearch(call, RunQueries.Scope.LIVE, parameters, !parameters.flag("workflowUrlExactMatch"));
-        long limit = parameters.has("count") ? parameters.count(0) : Long.MAX_VALUE;
+        RunSearch search = new RunSearch(parameters, Listing.RUNS);
+        Page.Source<RunView> matches = search.liveMatches(!parameters.flag("workflowUrlExactMatch"));
+        long limit = parameters.limit();
         Optional<List<String>> ids = parameters.ids("workflowRunIds");
         Bulk canceled = new Bulk(call, "runs were canceled");
         if (ids.isPresent()) {
             canceled.inSteps(
                     ids.get(), WorkflowLimits.CHANGES_MAX, part -> new RunOperations.CancelRuns(part, List.of()));
         } else {
-            // Newest first, so that runs which start meanwhile cannot keep the request going.
-            Optional<RunQueries.Cursor> next = Optional.empty();
-            do {
-                int count = (int) Math.min(limit - canceled.done(), WorkflowLimits.CHANGES_MAX);
-                RunQueries.Slice slice = canceled.run(search.sliceAfter(next, count));
-                canceled.inSteps(
-                        slice.matches().stream()
-                                .map(match -> match.view().run().number())
-                                .toList(),
-                        WorkflowLimits.CHANGES_MAX,
-                        part -> new RunOperations.CancelRuns(List.of(), part));
-                next = slice.next();
-                call.releaseResults();
-            } while (next.isPresent() && canceled.done() < limit);
+            var _ = canceled.forEachPage(
+                    matches,
+                    search.start(),
+                    limit,
+                    views -> canceled.inSteps(
+                            views.stream().map(view -> view.run().number()).toList(),
+                            WorkflowLimits.CHANGES_MAX,
+                            part -> new RunOperations.CancelRuns(List.of(), part)));
         }
         return Json.ok(Json.object().put("cancelled", canceled.done()));
     }
@@ -142,27 +157,31 @@ final class RunEndpoints {
             throw QueueError.INVALID.because("the parameter 'groupBy' must be workflowRunId");
         }
         boolean hasSteps = !parameters.has("steps") || parameters.flag("steps");
-        ObjectNode page = Json.object();
-        ArrayNode runs = page.putArray("runs");
-        Optional<RunQueries.Cursor> next = new RunSearch(call, RunQueries.Scope.ALL, parameters, false)
-                .page(parameters.cursor(RunQueries.Cursor.class), parameters.count(LOG_COUNT), view -> {
-                    ObjectNode json = RunJson.of(view);
-                    if (hasSteps) {
-                        List<Entry> entries = RunSearch.entriesOf(call, view.run(), view.entries());
-                        if (entries.isEmpty()) {
-                            return 0;
-                        }
-                        json.set(
-                                "steps",
-                                new StepsJson(view, entries, RunSearch.stepsOf(call, view.run()), call.nowMillis())
-                                        .groups());
-                    } else {
-                        json.remove("workflowRunResponse");
-                    }
-                    runs.add(json);
-                    return Json.bytesOf(json).length;
-                });
-        return Json.ok(RunSearch.withCursor(page, next));
+        Steps reads = new Steps(call);
+        return Json.ok(new RunSearch(parameters, Listing.RUNS)
+                .page(
+                        reads,
+                        "runs",
+                        parameters.count(LOG_COUNT),
+                        hasSteps,
+                        view -> hasSteps
+                                ? withSteps(call, reads, view)
+                                : Optional.of(RunJson.of(view).without("workflowRunResponse"))));
+    }
+
+    /** Empty if the run has left the log meanwhile. */
+    private static Optional<ObjectNode> withSteps(QueueCall call, Steps reads, RunView view) {
+        List<Entry> entries = RunSearch.entriesOf(reads, view.run(), view.entries());
+        if (entries.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Integer, StepRecord> records = RunSearch.stepsOf(reads, view.run());
+        ObjectNode json =
+                RunJson.of(view).set("steps", new StepsJson(view, entries, records, call.nowMillis()).groups());
+        if (!call.mayWrite()) {
+            new WebhookSecrets(records.values()).hideIn(json);
+        }
+        return Optional.of(json);
     }
 
     /** The state and result of the newest run with an id, as soon as it has ended or {@code wait} has passed. */
@@ -176,20 +195,11 @@ final class RunEndpoints {
         for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS_MAX)) {
             RunView view = call.run(new RunQueries.ReadRun(id)).orElseThrow(() -> RunOperations.notFound(id));
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (view.ending().isPresent() || leftMillis <= 0 || !pause(Math.min(pauseMillis, leftMillis))) {
+            if (view.ending().isPresent()
+                    || leftMillis <= 0
+                    || !Steps.pause(Duration.ofMillis(Math.min(pauseMillis, leftMillis)))) {
                 return Json.ok(RunJson.of(view));
             }
-        }
-    }
-
-    /** Returns false if the node is stopping. */
-    private static boolean pause(long millis) {
-        try {
-            Thread.sleep(millis);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

@@ -4,7 +4,6 @@ package io.meridian.queue.workflow;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.Answer;
-import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.workflow.RunOperations;
 import io.meridian.engine.queue.workflow.model.FailedAttempt;
@@ -95,14 +94,8 @@ final class RunJson {
     static ObjectNode deadLetterOf(RunView view, Bytes payload) {
         Run run = view.run();
         Failure failure = view.failure().orElseThrow();
-        Message source = failure.source();
-        ObjectNode json = MessageJson.of(new Message(
-                        source.number(),
-                        source.nonce(),
-                        source.createdMillis(),
-                        source.notBeforeMillis(),
-                        0,
-                        run.options().withBody(payload)))
+
+        ObjectNode json = MessageJson.of(failure.source().withSpec(run.options().withBody(payload)))
                 .put("dlqId", failure.deadLetterId())
                 .put("workflowRunId", run.id())
                 .put("workflowUrl", run.url())

@@ -90,10 +90,8 @@ public final class WorkflowActions {
         }
         MessageOptions options = request.options();
         // The id stays taken for the deduplication window, unless the client deduplicates by something else.
-        List<Header> taken = options.isTrue("Upstash-Content-Based-Deduplication")
-                ? List.of()
-                : List.of(new Header("Upstash-Deduplication-Id", "workflow-run:" + runId));
-        Publication publication = request.withDefaults(taken).toPublication(call);
+        Publication publication = request.toPublication(call)
+                .withDefault(options.deduplicationBy(Publication.Deduplication.Kind.RUN_ID, runId));
         MessageSpec spec = publication.spec();
         if (reportsToItself && spec.failureCallback().isEmpty()) {
             publication = publication.withSpec(
@@ -163,7 +161,7 @@ public final class WorkflowActions {
         var _ = Destinations.require(call, "call url", request.destination());
         List<Header> defaults = List.of(new Header("Upstash-Retries", "0"));
         // The result goes to the run's URL, so the callback needs only its headers.
-        List<Header> given = WorkflowHeaders.without(request.options().headers(), "Upstash-Callback");
+        List<Header> given = Header.without(request.options().headers(), "Upstash-Callback");
         Publication publication = new PublishRequest(
                         request.destination(), "", MessageOptions.of(given), request.body())
                 .withDefaults(defaults)
@@ -186,7 +184,7 @@ public final class WorkflowActions {
                         Header.find(headers, "Upstash-Workflow-Concurrent").orElse("1"))));
         // The SDKs read a header as Latin-1, and compare this one with the step's name.
         if (StandardCharsets.ISO_8859_1.newEncoder().canEncode(step.name())) {
-            headers = WorkflowHeaders.merged(headers, List.of(new Header(STEP_HEADER + "Name", step.name())));
+            headers = Header.merged(headers, List.of(new Header(STEP_HEADER + "Name", step.name())));
         }
         Target result =
                 Target.of(request.options().find("Upstash-Callback").orElse("")).withHeaders(headers);

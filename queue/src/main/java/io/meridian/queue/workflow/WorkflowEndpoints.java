@@ -7,11 +7,9 @@ import java.util.stream.Stream;
 
 /** All routes of workflows, other than those for publishing. */
 public final class WorkflowEndpoints {
-    private WorkflowEndpoints() {}
+    public static final List<QueueEndpoint> ALL = Stream.of(RunEndpoints.ALL, EventEndpoints.ALL, DeadRunEndpoints.ALL)
+            .flatMap(List::stream)
+            .toList();
 
-    public static List<QueueEndpoint> all() {
-        return Stream.of(RunEndpoints.ALL, EventEndpoints.ALL, DeadRunEndpoints.ALL)
-                .flatMap(List::stream)
-                .toList();
-    }
+    private WorkflowEndpoints() {}
 }

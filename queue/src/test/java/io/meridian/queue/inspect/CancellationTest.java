@@ -51,6 +51,11 @@ class CancellationTest {
             }
 
             @Override
+            public boolean mayWrite() {
+                return true;
+            }
+
+            @Override
             public QueueLimits limits() {
                 return queue.limits;
             }

@@ -43,6 +43,11 @@ class MessageOptionsTest {
         }
 
         @Override
+        public boolean mayWrite() {
+            return true;
+        }
+
+        @Override
         public QueueLimits limits() {
             return queue.limits;
         }

@@ -111,7 +111,8 @@ public final class QueueClientCommands {
         List<Reply> fields = new ArrayList<>();
         add(fields, "backlog", now.unfinished() - now.active());
         add(fields, "active", now.active());
-        add(fields, "dead-letters", now.deadLetters());
+        add(fields, "dead-letters", now.allDeadLetters());
+        add(fields, "dead-runs", now.deadRuns());
         add(fields, "paused", now.isPaused() ? 1 : 0);
         add(fields, "published-today", today.published());
         add(fields, "attempts-today", today.attempts());

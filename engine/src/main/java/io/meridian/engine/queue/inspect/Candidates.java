@@ -11,6 +11,7 @@ import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.QueueError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,7 @@ final class Candidates {
             case DEAD_LETTERS -> deadLetters();
             case EVENTS ->
                 namesMessages ? eventsOfNamed() : byTime(QueueTables.EVENTS, Event::millis, QueueTables.EVENTS);
+            case RUNS, DEAD_RUNS -> throw QueueError.INVALID.because("the cursor is not of a list of messages");
         };
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.inspect;
 
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.QueueTables;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -22,15 +22,19 @@ public record Cursor(Listing listing, boolean isEarliestFirst, Bytes from, Bytes
         return new Cursor(listing, isEarliestFirst, Bytes.EMPTY, Bytes.EMPTY, 0);
     }
 
-    /** This cursor, or for a new search one that covers what exists now. */
-    Cursor boundTo(QueueState queue) {
+    /**
+     * This cursor, or for a new search one that covers what exists now.
+     *
+     * @param dead the table of a list of dead letters, whose keys are times rather than numbers
+     */
+    public Cursor boundTo(QueueState queue, Table<?> dead) {
         if (!until.isEmpty()) {
             return this;
         }
         long last = queue.totals().current().lastNumber();
-        Key end = listing == Listing.DEAD_LETTERS
+        Key end = listing == Listing.DEAD_LETTERS || listing == Listing.DEAD_RUNS
                 ? queue.tables()
-                        .descending(QueueTables.DEAD_LETTERS, Key.ROOT, Key.ROOT.end())
+                        .descending(dead, Key.ROOT, Key.ROOT.end())
                         .findFirst()
                         .map(Tables.Row::key)
                         .orElse(Key.ROOT)
@@ -39,18 +43,32 @@ public record Cursor(Listing listing, boolean isEarliestFirst, Bytes from, Bytes
     }
 
     /** The rest of the search, starting with a key. */
-    Cursor resumingAt(Key key) {
+    public Cursor resumingAt(Key key) {
         return isEarliestFirst
                 ? new Cursor(listing, true, key.bytes(), until, lastNumber)
                 : new Cursor(listing, false, from, key.next().bytes(), lastNumber);
     }
 
     /** The keys of a table that are both in a range and still to be visited, in the search's order. */
-    <V> Stream<Key> keysOf(Tables tables, Table<V> table, Key rangeFrom, Key rangeUntil) {
+    public <V> Stream<Key> keysOf(Tables tables, Table<V> table, Key rangeFrom, Key rangeUntil) {
         Key low = from.compareTo(rangeFrom.bytes()) > 0 ? Key.ofBytes(from) : rangeFrom;
         Key high = until.compareTo(rangeUntil.bytes()) < 0 ? Key.ofBytes(until) : rangeUntil;
         return (isEarliestFirst ? tables.ascending(table, low, high) : tables.descending(table, low, high))
                 .map(Tables.Row::key);
+    }
+
+    /** Like {@link #keysOf}, through an index whose keys are a prefix and then the listed number. */
+    public Stream<Key> keysIn(Tables tables, Table<Long> index, Key prefix) {
+        Key low = joined(prefix, from);
+        Key high = joined(prefix, until);
+        return (isEarliestFirst ? tables.ascending(index, low, high) : tables.descending(index, low, high))
+                .map(row -> Key.of(row.value()));
+    }
+
+    private static Key joined(Key prefix, Bytes rest) {
+        ByteWriter out = new ByteWriter(64);
+        Stream.of(prefix.bytes(), rest).forEach(part -> out.raw(part.array(), part.offset(), part.length()));
+        return Key.ofBytes(out.toBytes());
     }
 
     /** Those of some keys that are still to be visited, in the search's order. */

@@ -7,5 +7,9 @@ public enum Listing {
     MESSAGES,
     /** In the order of their failure. */
     DEAD_LETTERS,
-    EVENTS
+    EVENTS,
+    /** Workflow runs, in the order of their start. */
+    RUNS,
+    /** In the order of their failure. */
+    DEAD_RUNS
 }

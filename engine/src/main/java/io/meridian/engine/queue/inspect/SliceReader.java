@@ -38,7 +38,7 @@ final class SliceReader {
         this.tables = queue.tables();
         this.search = search;
         this.filter = search.filter();
-        this.cursor = search.cursor().boundTo(queue);
+        this.cursor = search.cursor().boundTo(queue, QueueTables.DEAD_LETTERS);
     }
 
     Slice read() {
@@ -65,6 +65,7 @@ final class SliceReader {
             case MESSAGES -> unfinishedAt(key);
             case DEAD_LETTERS -> matchOf(tables.get(QueueTables.DEAD_LETTERS, key));
             case EVENTS -> matchOf(tables.get(QueueTables.EVENTS, key));
+            case RUNS, DEAD_RUNS -> throw new IllegalStateException("there are no such candidates");
         };
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One line of an HTTP header. A name may occur several times in a list. */
 public record Header(String name, String value) {
@@ -18,6 +19,21 @@ public record Header(String name, String value) {
             }
         }
         return Optional.empty();
+    }
+
+    /** The overrides, after those headers of the base that have other names. */
+    public static List<Header> merged(List<Header> base, List<Header> overrides) {
+        return Stream.concat(
+                        base.stream()
+                                .filter(header -> find(overrides, header.name()).isEmpty()),
+                        overrides.stream())
+                .toList();
+    }
+
+    public static List<Header> without(List<Header> headers, String name) {
+        return headers.stream()
+                .filter(header -> !header.name().equalsIgnoreCase(name))
+                .toList();
     }
 
     /** The values by name, as QStash shows them: each part of a name is capitalized. */

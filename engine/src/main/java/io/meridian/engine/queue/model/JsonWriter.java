@@ -68,6 +68,10 @@ public final class JsonWriter {
         return isSet ? name(name).raw(Bytes.of("true")) : this;
     }
 
+    public JsonWriter field(String name, boolean value) {
+        return name(name).raw(Bytes.of(Boolean.toString(value)));
+    }
+
     /** Writes a field unless its text is empty. */
     public JsonWriter field(String name, String text) {
         return text.isEmpty() ? this : name(name).text(text);

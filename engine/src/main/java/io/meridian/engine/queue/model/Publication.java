@@ -12,10 +12,23 @@ import java.util.concurrent.TimeUnit;
 public record Publication(
         MessageSpec spec, long delayMillis, long notBeforeMillis, Optional<Deduplication> deduplication) {
     /** Within the window after the first publication with an id, others with that id store nothing. */
-    public record Deduplication(String id, long windowMillis) {
+    public record Deduplication(Kind kind, String id, long windowMillis) {
         public static final long DEFAULT_WINDOW_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
         private static final long WINDOW_MILLIS_MAX = TimeUnit.DAYS.toMillis(90);
+
+        /** Where an id comes from. Ids of different kinds never match. */
+        public enum Kind {
+            CLIENT,
+            CONTENT,
+            IDEMPOTENCY_KEY,
+            RUN_ID
+        }
+
+        /** By an id that the client has chosen. */
+        public Deduplication(String id, long windowMillis) {
+            this(Kind.CLIENT, id, windowMillis);
+        }
 
         /** Parses the length of a window, or throws {@link QueueError#INVALID}. */
         public static long windowOf(String what, String text) {
@@ -38,5 +51,12 @@ public record Publication(
 
     public Publication withSpec(MessageSpec other) {
         return new Publication(other, delayMillis, notBeforeMillis, deduplication);
+    }
+
+    /** This publication if it is deduplicated already, and otherwise one that is deduplicated as given. */
+    public Publication withDefault(Deduplication fallback) {
+        return deduplication.isPresent()
+                ? this
+                : new Publication(spec, delayMillis, notBeforeMillis, Optional.of(fallback));
     }
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
+import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.Retention;
 import io.meridian.engine.queue.StoredMessage;
 import io.meridian.engine.queue.Timers;
 import io.meridian.engine.queue.model.Progress;
@@ -17,6 +19,7 @@ import io.meridian.engine.queue.workflow.model.History;
 import io.meridian.engine.queue.workflow.model.Run;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -28,16 +31,14 @@ import java.util.stream.Stream;
  * <em>purged</em> when the log is too old or too large, and its history with the last run that uses it.
  */
 final class Cleanup {
-    /** About what a row takes besides its value. */
-    private static final long ROW_BYTES = 64;
-
     private static final int ROWS_PER_RUN = 6;
 
     /** About how many rows it takes to cancel a message, or to close or purge a run. */
     private static final int CHANGE_ROWS = 8;
 
-    private static final long STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
-    private static final long AT_ONCE = 1;
+    /** How often a result that waits for memory is offered to its invoker again. */
+    private static final long POSTPONED_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
     private static final Timers.Alarm ALARM = Timers.Alarm.of(Timers.Kind.WORKFLOW_EXPIRY, 0);
 
     private final QueueState queue;
@@ -71,9 +72,9 @@ final class Cleanup {
     static void setAlarm(QueueState queue) {
         Tables tables = queue.tables();
         tables.find(WorkflowTables.LEDGER, Key.ROOT).ifPresent(ledger -> {
-            long dueMillis = new Cleanup(queue).nextWorkMillis(ledger);
+            long dueMillis = Retention.alarmMillisOf(new Cleanup(queue).nextWorkMillis(ledger));
             queue.timers().move(ALARM, ledger.alarmMillis, dueMillis);
-            if (dueMillis == 0) {
+            if (dueMillis == 0 && queue.totals().current().deadRuns() == 0) {
                 tables.remove(WorkflowTables.LEDGER, Key.ROOT);
             } else if (dueMillis != ledger.alarmMillis) {
                 tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger.logBytes, dueMillis));
@@ -82,21 +83,32 @@ final class Cleanup {
     }
 
     private long nextWorkMillis(Ledger ledger) {
-        if (isTooLarge(ledger)
-                || tables.first(WorkflowTables.CLOSING, Key.ROOT).isPresent()
-                || tables.first(WorkflowTables.UNUSED, Key.ROOT).isPresent()) {
-            return AT_ONCE;
+        if (isTooLarge(ledger) || tables.first(WorkflowTables.UNUSED, Key.ROOT).isPresent()) {
+            return Retention.AT_ONCE;
         }
-        QueueLimits limits = queue.limits();
-        return Stream.concat(
-                        tables.first(WorkflowTables.DEAD, Key.ROOT).stream()
+        return Stream.of(
+                        tables.first(WorkflowTables.CLOSING, Key.ROOT).map(this::dueMillisOf),
+                        tables.first(WorkflowTables.DEAD, Key.ROOT)
                                 .map(row ->
                                         queue.deadLetters().expiryOf(row.key().firstNumber())),
-                        tables.first(WorkflowTables.RETIRED, Key.ROOT).stream()
-                                .map(row -> row.value().millis + limits.logMillis()))
+                        tables.first(WorkflowTables.RETIRED, Key.ROOT)
+                                .map(row -> row.value().millis + queue.limits().logMillis()))
+                .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder())
-                .map(millis -> Timers.coarse(millis, STEP_MILLIS))
-                .orElse(0L);
+                .orElse(Alarms.NEVER);
+    }
+
+    /** A time too far ahead comes from a clock that has been corrected since. */
+    private long dueMillisOf(Tables.Row<Closing> closing) {
+        long millis = closing.key().firstNumber();
+        return millis <= queue.nowMillis() || millis > queue.nowMillis() + POSTPONED_MILLIS
+                ? Retention.AT_ONCE
+                : millis;
+    }
+
+    /** Lets an ended run be closed, at once for a time of 0. */
+    static void closeAt(QueueState queue, long millis, Closing closing) {
+        queue.tables().put(WorkflowTables.CLOSING, Key.of(millis).then(queue.nextNumber()), closing);
     }
 
     private boolean isTooLarge(Ledger ledger) {
@@ -108,7 +120,9 @@ final class Cleanup {
         QueueLimits limits = queue.limits();
         // Half of the budget is kept for removals, so that a steady stream of ending runs cannot starve them.
         budget -= WorkflowLimits.ROWS_MAX;
-        withinBudget(WorkflowTables.CLOSING, Key.ROOT).forEach(this::close);
+        withinBudget(WorkflowTables.CLOSING, Key.ROOT)
+                .takeWhile(row -> dueMillisOf(row) <= queue.nowMillis())
+                .forEach(this::close);
         budget = Math.max(0, budget) + WorkflowLimits.ROWS_MAX;
         withinBudget(WorkflowTables.UNUSED, Key.ROOT).forEach(row -> purgeHistory(row.value()));
         withinBudget(WorkflowTables.DEAD, Key.ROOT)
@@ -140,13 +154,16 @@ final class Cleanup {
             tables.put(WorkflowTables.CLOSING, closing.key(), new Closing(run.number(), lastMessage));
             return;
         }
-        run.invoker().ifPresent(invoker -> {
-            Ending ending = tables.get(WorkflowTables.ENDINGS, key);
-            new Invocations(queue).report(run, invoker, ending);
-            budget -= CHANGE_ROWS
-                    + (long) ending.result().length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
-        });
         tables.remove(WorkflowTables.CLOSING, closing.key());
+        if (run.invoker().isPresent()) {
+            Ending ending = tables.get(WorkflowTables.ENDINGS, key);
+            budget -= CHANGE_ROWS;
+            if (!new Invocations(queue).tryReport(run, run.invoker().get(), ending)) {
+                closeAt(queue, queue.nowMillis() + POSTPONED_MILLIS, new Closing(run.number(), lastMessage));
+                return;
+            }
+            budget -= (long) ending.result().length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
+        }
         tables.remove(WorkflowTables.CLOSING_RUNS, key);
         retireIfUnused(run);
         budget -= CHANGE_ROWS;
@@ -189,7 +206,7 @@ final class Cleanup {
                         .isPresent()) {
             return;
         }
-        long bytes = ROWS_PER_RUN * ROW_BYTES
+        long bytes = ROWS_PER_RUN * Retention.ROW_BYTES
                 + tables.sizeOf(WorkflowTables.RUNS, key)
                 + tables.sizeOf(WorkflowTables.ENDINGS, key)
                 + tables.sizeOf(WorkflowTables.FAILURES, key)
@@ -207,11 +224,11 @@ final class Cleanup {
         }
         Entry.Position end = runs.lastEntry(run).position();
         return end.listBytes()
-                + 2 * ROW_BYTES * end.index()
+                + 2 * Retention.ROW_BYTES * end.index()
                 + history.stepBytes()
                 + new Waits(queue)
                         .keptOf(run).stream()
-                                .mapToLong(data -> ROW_BYTES + data.length())
+                                .mapToLong(data -> Retention.ROW_BYTES + data.length())
                                 .sum();
     }
 

@@ -16,7 +16,6 @@ import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
-import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Entry;
@@ -109,7 +108,6 @@ final class Deliveries {
     }
 
     Delivery prepare(Delivery plain) {
-        boolean isEntry = link.role() == WorkflowLink.Role.ENTRY;
         Supplier<Bytes> body =
                 switch (link.role()) {
                     case ENTRY -> isLazy() ? plain.body() : list();
@@ -120,8 +118,8 @@ final class Deliveries {
                 plain.claim(),
                 plain.message(),
                 plain.retried(),
-                isEntry ? WorkflowHeaders.merged(JSON, plain.headers()) : plain.headers(),
-                WorkflowHeaders.merged(plain.ownHeaders(), ownHeaders()),
+                forwardedHeaders(plain.headers()),
+                Header.merged(plain.ownHeaders(), ownHeaders()),
                 plain.bodyBytes() + addedBodyBytes(),
                 body,
                 link.role() != WorkflowLink.Role.FAILURE_CALLBACK);
@@ -135,6 +133,16 @@ final class Deliveries {
                 .map(Tables.Row::value)
                 .toList();
         return () -> EntryList.of(list);
+    }
+
+    /** Adds the run's headers, which its messages do not store. */
+    private List<Header> forwardedHeaders(List<Header> stored) {
+        List<Header> ofRun = run.options().target().headers();
+        return switch (link.role()) {
+            case ENTRY -> Header.merged(JSON, ofRun);
+            case CALL_RESULT -> Header.without(Header.merged(ofRun, stored), WorkflowHeaders.PROTOCOL);
+            case CALL, FAILURE_CALLBACK -> stored;
+        };
     }
 
     private List<Header> ownHeaders() {
@@ -156,7 +164,8 @@ final class Deliveries {
     }
 
     /** Success without a next step would leave the run hanging, so it counts as a failure. */
-    Attempt review(Message message, Attempt attempt) {
+    Attempt review(Message message, Attempt reported) {
+        Attempt attempt = link.role() == WorkflowLink.Role.CALL ? withinMemory(reported) : reported;
         boolean isDelivered = attempt.verdict() == Attempt.Verdict.DELIVERED;
         if (link.role() == WorkflowLink.Role.FAILURE_CALLBACK) {
             if (!isDelivered) {
@@ -175,6 +184,19 @@ final class Deliveries {
         Attempt failed = isDelivered ? withoutStep(attempt) : attempt;
         entries.recordError(run, step, failed.answer());
         return failed;
+    }
+
+    /** Nothing can refuse an attempt, and the responses to all calls in flight could take gigabytes. */
+    private Attempt withinMemory(Attempt call) {
+        if (WorkflowLimits.hasRoomFor(queue, call.answer().body())) {
+            return call;
+        }
+        return new Attempt(
+                call.claim(),
+                call.verdict() == Attempt.Verdict.FATAL ? Attempt.Verdict.FATAL : Attempt.Verdict.RETRYABLE,
+                call.retryDelayMillis(),
+                Answer.ofError(
+                        "the response with status " + call.answer().status() + " was discarded: the database is full"));
     }
 
     private Attempt withoutStep(Attempt attempt) {
@@ -211,22 +233,15 @@ final class Deliveries {
     /** Sends the response to a call to the workflow, whose SDK submits it as the step's result. */
     private void reportCall(StoredMessage call, Answer last) {
         // The SDK ignores a failure with retries left, so a call that has stopped early must report that it has none.
-        Message message = call.message();
         MessageSpec exhausted = call.spec()
                 .withTarget(call.spec().target().withRetries(call.progress().retried(), ""));
-        Message source = new Message(
-                message.number(), message.nonce(), message.createdMillis(), message.notBeforeMillis(), 0, exhausted);
+        Message source = call.message().withSpec(exhausted);
         Bytes report = Reports.begin(new StoredMessage(source, call.progress()), last, Bytes.EMPTY)
                 .close('}')
                 .toBytes();
-        Target target = run.options().target();
-        List<Header> headers = WorkflowHeaders.merged(
-                WorkflowHeaders.merged(
-                        target.headers(),
-                        call.spec().callback().orElseThrow().target().headers()),
-                JSON);
-        Callback callback =
-                new Callback(target.withHeaders(WorkflowHeaders.without(headers, WorkflowHeaders.PROTOCOL)), 0);
+        List<Header> headers =
+                Header.merged(call.spec().callback().orElseThrow().target().headers(), JSON);
+        Callback callback = new Callback(run.options().target().withHeaders(headers), 0);
         MessageSpec spec = Reports.messageFor(callback, call.spec(), report)
                 .withFlowControl(run.options().flowControl())
                 .withLabels(run.options().labels());

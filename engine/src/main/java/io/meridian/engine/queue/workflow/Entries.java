@@ -17,6 +17,7 @@ import io.meridian.engine.queue.workflow.model.History;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.Step;
 import io.meridian.engine.queue.workflow.model.StepRecord;
+import java.util.List;
 import java.util.Optional;
 
 /** Appends entries to a run's history, each with the message that delivers it, and keeps the records of its steps. */
@@ -34,9 +35,10 @@ final class Entries {
         this.runs = new Runs(queue);
     }
 
-    /** The message for an entry. It has no body, because the list is built when it is sent. */
+    /** The message for an entry. A run has many, so its headers and its list are only added when one is sent. */
     static MessageSpec messageOf(MessageSpec options) {
-        return options.withCallbacks(Optional.empty(), Optional.empty());
+        return options.withTarget(options.target().withHeaders(List.of()))
+                .withCallbacks(Optional.empty(), Optional.empty());
     }
 
     /** Appends an entry; throws if the run would become too large. */

@@ -55,17 +55,12 @@ final class Failures {
     /** Fails a live run because one of its messages has failed. */
     void fail(Run run, Message message, int retried, Answer last) {
         runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
-        Message source = new Message(
-                message.number(),
-                message.nonce(),
-                message.createdMillis(),
-                message.notBeforeMillis(),
-                0,
-                MessageSpec.of(run.options().target(), Bytes.EMPTY));
+        Message source = message.withSpec(MessageSpec.of(run.options().target(), Bytes.EMPTY));
         Bytes body = last.body().slice(0, Math.min(last.body().length(), RESPONSE_BYTES_MAX));
         Answer answer = new Answer(last.status(), last.excerpt().headers(), body, last.error());
         Failure failure = new Failure(run.number(), queue.nowMillis(), source, retried, answer, true, Optional.empty());
         tables.put(WorkflowTables.DEAD, Key.of(failure.millis()).then(run.number()), run.number());
+        queue.totals().addDeadRuns(1);
         save(failure);
         sendNotice(run, failure);
     }
@@ -77,8 +72,7 @@ final class Failures {
         if (given == null) {
             return;
         }
-        List<Header> headers = WorkflowHeaders.merged(
-                WorkflowHeaders.without(given.target().headers(), WorkflowHeaders.PROTOCOL), MARKS);
+        List<Header> headers = Header.merged(Header.without(given.target().headers(), WorkflowHeaders.PROTOCOL), MARKS);
         MessageSpec spec = Reports.messageFor(
                         new Callback(given.target().withHeaders(headers), 0), options, Bytes.EMPTY)
                 .withFlowControl(options.flowControl())
@@ -166,6 +160,7 @@ final class Failures {
     /** Takes a run out of the dead-letter queue. The caller retires it. */
     void removeDead(Failure failure) {
         tables.remove(WorkflowTables.DEAD, Key.of(failure.millis()).then(failure.run()));
+        queue.totals().addDeadRuns(-1);
         save(failure.withoutDeadLetter());
     }
 

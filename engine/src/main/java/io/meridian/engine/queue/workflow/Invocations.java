@@ -7,26 +7,38 @@ import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.Step;
+import io.meridian.engine.queue.workflow.model.Task;
+import java.util.Optional;
 
 /** Gives the outcome of an invoked run to the step that waits for it. */
 final class Invocations {
+    private final QueueState queue;
     private final Runs runs;
     private final Entries entries;
 
     Invocations(QueueState queue) {
+        this.queue = queue;
         this.runs = new Runs(queue);
         this.entries = new Entries(queue);
     }
 
-    /** Does nothing if the parent has ended, or no longer waits for this child. */
-    void report(Run child, Run.Invoker invoker, Ending ending) {
-        runs.findLiveOf(invoker.history())
-                .ifPresent(parent -> entries.step(parent, invoker.step())
-                        .pendingTaskOf(parent)
-                        .filter(task -> task.child()
-                                .filter(its -> its.number() == child.number())
-                                .isPresent())
-                        .ifPresent(task -> complete(parent, task.step(), ending)));
+    /**
+     * Does nothing if the parent has ended, or no longer waits for this child.
+     *
+     * @return false if the parent's copy of the result must wait for memory
+     */
+    boolean tryReport(Run child, Run.Invoker invoker, Ending ending) {
+        Optional<Run> parent = runs.findLiveOf(invoker.history());
+        Optional<Task> waiting = parent.flatMap(
+                        live -> entries.step(live, invoker.step()).pendingTaskOf(live))
+                .filter(task -> task.child()
+                        .filter(its -> its.number() == child.number())
+                        .isPresent());
+        if (waiting.isPresent() && !WorkflowLimits.hasRoomFor(queue, ending.result())) {
+            return false;
+        }
+        waiting.ifPresent(task -> complete(parent.orElseThrow(), task.step(), ending));
+        return true;
     }
 
     private void complete(Run parent, Step step, Ending ending) {
@@ -37,10 +49,8 @@ final class Invocations {
         Bytes out = new JsonWriter()
                 .open('{')
                 .field("body", ending.result().toString())
-                .name("isFailed")
-                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.FAILED)))
-                .name("isCanceled")
-                .raw(Bytes.of(Boolean.toString(ending.outcome() == Ending.Outcome.CANCELED)))
+                .field("isFailed", ending.outcome() == Ending.Outcome.FAILED)
+                .field("isCanceled", ending.outcome() == Ending.Outcome.CANCELED)
                 .close('}')
                 .toBytes();
         var _ = entries.complete(parent, step, Entries.beginResult(step).field("out", out.toString()));

@@ -3,6 +3,7 @@ package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Errors;
 import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
@@ -63,6 +64,9 @@ public final class RunOperations {
             }
             Publisher.requireAtMost(
                     "maxMessageSize", result.length(), queue.limits().messageBytes());
+            if (!WorkflowLimits.hasRoomFor(queue, result)) {
+                throw new CommandException(Errors.OUT_OF_MEMORY);
+            }
             runs.end(run, Ending.Outcome.SUCCESS, result);
             return true;
         }

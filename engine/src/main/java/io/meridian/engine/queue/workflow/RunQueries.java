@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
-import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
+import io.meridian.engine.queue.inspect.Listing;
+import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.inspect.SearchResult;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Run;
@@ -25,54 +28,56 @@ import java.util.stream.Stream;
 public final class RunQueries {
     private RunQueries() {}
 
-    /** Which runs a search visits. */
-    public enum Scope {
-        ALL,
-        LIVE,
-        DEAD
-    }
+    /** What one {@link SearchRuns} has found. */
+    public record RunSlice(List<RunView> matches, long bytes, Optional<Cursor> rest, boolean isFull)
+            implements SearchResult<RunView> {}
 
-    /** Where a search continues: after the row with this key. */
-    public record Cursor(Bytes key) {}
-
-    /** A run that a search has found, with the cursor that continues after it. */
-    public record Match(RunView view, Cursor cursor) {}
-
-    /** A slice of a search. It may have no matches and yet a cursor. */
-    public record Slice(List<Match> matches, Optional<Cursor> next) {}
-
-    /** Finds runs, in the order of their start or, in the dead-letter queue, of their failure. */
-    public record SearchRuns(Scope scope, RunFilter filter, boolean isEarliestFirst, Optional<Cursor> after, int count)
-            implements QueueOperation.Read<Slice> {
+    /**
+     * Reads the next slice of a list of runs, by the rules of {@link Search}.
+     *
+     * @param countsSteps whether the caller goes on to read each run's steps, so that they count towards the bytes
+     */
+    public record SearchRuns(RunFilter filter, Cursor cursor, int count, long bytesMax, boolean countsSteps)
+            implements QueueOperation.Read<RunSlice> {
         @Override
-        public Slice run(QueueState queue) {
-            Runs runs = new Runs(queue);
+        public RunSlice run(QueueState queue) {
+            Cursor bound = cursor.boundTo(queue, WorkflowTables.DEAD);
             Set<Long> owners = ownersOfMessages(queue);
-            List<Match> matches = new ArrayList<>();
-            Optional<Cursor> last = Optional.empty();
+            List<RunView> matches = new ArrayList<>();
             long bytes = 0;
             int visited = 0;
-            for (Iterator<Tables.Row<Long>> rows = candidates(queue.tables()).iterator(); rows.hasNext(); visited++) {
-                if (matches.size() >= count
-                        || visited >= WorkflowLimits.ROWS_MAX / 2
-                        || bytes >= WorkflowLimits.SLICE_BYTES) {
-                    return new Slice(matches, last);
+            for (Iterator<Key> keys = candidates(queue.tables(), bound).iterator(); keys.hasNext(); ) {
+                Key key = keys.next();
+                if (++visited > WorkflowLimits.ROWS_MAX / 2) {
+                    return new RunSlice(matches, bytes, Optional.of(bound.resumingAt(key)), false);
                 }
-                Tables.Row<Long> row = rows.next();
-                last = Optional.of(new Cursor(row.key().bytes()));
-                if (filter.common().restricts(Filter.Field.MESSAGE_ID) && !owners.contains(row.value())) {
+                Optional<RunView> match = matchAt(queue, key, bound, owners);
+                if (match.isEmpty()) {
                     continue;
                 }
-                RunView view = runs.viewOf(runs.get(row.value()));
-                long millis = scope == Scope.DEAD
-                        ? row.key().firstNumber()
-                        : view.run().createdMillis();
-                if (filter.common().covers(millis) && filter.matches(view)) {
-                    matches.add(new Match(view, last.get()));
-                    bytes += sizeOf(queue.tables(), Key.of(row.value()));
+                if (matches.size() >= count || bytes >= bytesMax) {
+                    return new RunSlice(matches, bytes, Optional.of(bound.resumingAt(key)), true);
                 }
+                matches.add(match.get());
+                bytes += bytesOf(queue, match.get());
             }
-            return new Slice(matches, Optional.empty());
+            return new RunSlice(matches, bytes, Optional.empty(), false);
+        }
+
+        private boolean listsDead() {
+            return cursor.listing() == Listing.DEAD_RUNS;
+        }
+
+        private Optional<RunView> matchAt(QueueState queue, Key key, Cursor bound, Set<Long> owners) {
+            long number = listsDead() ? queue.tables().get(WorkflowTables.DEAD, key) : key.firstNumber();
+            if (number > bound.lastNumber()
+                    || (filter.common().restricts(Filter.Field.MESSAGE_ID) && !owners.contains(number))) {
+                return Optional.empty();
+            }
+            Runs runs = new Runs(queue);
+            RunView view = runs.viewOf(runs.get(number));
+            long millis = listsDead() ? key.firstNumber() : view.run().createdMillis();
+            return filter.common().covers(millis) && filter.matches(view) ? Optional.of(view) : Optional.empty();
         }
 
         private Set<Long> ownersOfMessages(QueueState queue) {
@@ -86,33 +91,38 @@ public final class RunQueries {
                     .collect(Collectors.toSet());
         }
 
-        private Stream<Tables.Row<Long>> candidates(Tables tables) {
-            if (scope == Scope.DEAD) {
-                return rows(tables, WorkflowTables.DEAD, Key.ROOT);
+        private Stream<Key> candidates(Tables tables, Cursor bound) {
+            if (listsDead()) {
+                return bound.keysOf(
+                        tables,
+                        WorkflowTables.DEAD,
+                        Key.of(filter.common().fromMillis()),
+                        Key.of(filter.common().toMillis()).end());
             }
             if (filter.ids().size() == 1) {
-                return rows(tables, WorkflowTables.RUN_IDS, Key.of(filter.ids().getFirst()))
-                        .filter(row -> scope == Scope.ALL
-                                || tables.find(WorkflowTables.LIVE, Key.of(row.value()))
-                                        .isPresent());
+                return bound.keysIn(
+                        tables, WorkflowTables.RUN_IDS, Key.of(filter.ids().getFirst()));
             }
-            return scope == Scope.LIVE || filter.states().equals(List.of(RunView.STARTED))
-                    ? rows(tables, WorkflowTables.LIVE, Key.ROOT)
-                    : rows(tables, WorkflowTables.RUNS, Key.ROOT)
-                            .map(row -> new Tables.Row<>(row.key(), row.value().number()));
+            Table<?> table =
+                    filter.states().equals(List.of(RunView.STARTED)) ? WorkflowTables.LIVE : WorkflowTables.RUNS;
+            return bound.keysOf(tables, table, Key.ROOT, Key.ROOT.end());
         }
 
-        private <V> Stream<Tables.Row<V>> rows(Tables tables, Table<V> table, Key prefix) {
-            Optional<Key> seen = after.map(cursor -> Key.ofBytes(cursor.key));
-            return isEarliestFirst
-                    ? tables.ascending(table, seen.map(Key::next).orElse(prefix), prefix.end())
-                    : tables.descending(table, prefix, seen.orElse(prefix.end()));
-        }
-
-        private static long sizeOf(Tables tables, Key run) {
-            return Stream.of(WorkflowTables.RUNS, WorkflowTables.ENDINGS, WorkflowTables.FAILURES)
-                    .mapToLong(table -> tables.sizeOf(table, run))
+        /** A dead letter is shown with its run's payload. */
+        private long bytesOf(QueueState queue, RunView view) {
+            Tables tables = queue.tables();
+            Run run = view.run();
+            long bytes = Stream.of(WorkflowTables.RUNS, WorkflowTables.ENDINGS, WorkflowTables.FAILURES)
+                    .mapToLong(table -> tables.sizeOf(table, Key.of(run.number())))
                     .sum();
+            Runs runs = new Runs(queue);
+            if (countsSteps) {
+                return bytes
+                        + runs.entry(run, view.entries() - 1).position().listBytes()
+                        + tables.get(WorkflowTables.HISTORIES, Key.of(run.history()))
+                                .stepBytes();
+            }
+            return listsDead() ? bytes + runs.entry(run, 0).position().listBytes() : bytes;
         }
     }
 

@@ -136,7 +136,7 @@ final class Runs {
                 WorkflowTables.ENDINGS,
                 key,
                 new Ending(outcome, queue.nowMillis(), lastEntry(run).index() + 1, result));
-        tables.put(WorkflowTables.CLOSING, Key.of(queue.nextNumber()), new Cleanup.Closing(run.number(), 0));
+        Cleanup.closeAt(queue, 0, new Cleanup.Closing(run.number(), 0));
         tables.put(WorkflowTables.CLOSING_RUNS, key, run.number());
         Cleanup.count(tables, 0);
     }

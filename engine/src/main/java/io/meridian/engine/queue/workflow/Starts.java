@@ -21,7 +21,6 @@ import io.meridian.engine.queue.workflow.model.Start;
 import io.meridian.engine.queue.workflow.model.Step;
 import io.meridian.engine.queue.workflow.model.StepRecord;
 import io.meridian.engine.queue.workflow.model.Task;
-import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -73,14 +72,13 @@ final class Starts {
         List<Header> type = given.target().headers().stream()
                 .filter(header -> header.name().equalsIgnoreCase(CONTENT_TYPE))
                 .toList();
-        run = run.with(
-                run.options().withTarget(target.withHeaders(WorkflowHeaders.merged(target.headers(), type))), false);
+        run = run.with(run.options().withTarget(target.withHeaders(Header.merged(target.headers(), type))), false);
         runs.save(run);
         Entry entry = entries.deliver(run, payloadEntry("", given.body(), queue.nowMillis()), 0);
         return new Receipt(entry.messageId(), run.url(), false);
     }
 
-    /** Starts a child. Its step is recorded once, so it needs no deduplication. */
+    /** Starts a child. */
     Run invoke(Run parent, Step step, Start start) {
         int depth = parent.invoker().map(Run.Invoker::depth).orElse(0) + 1;
         Publisher.requireAtMost("maxInvokeDepth", depth, WorkflowLimits.INVOKE_DEPTH_MAX);
@@ -88,11 +86,8 @@ final class Starts {
             throw QueueError.PRECONDITION.because(
                     "cannot invoke workflow run " + start.runId() + ", because a run with that id has not ended");
         }
-        Publication given = start.publication();
-        Publication publication =
-                new Publication(given.spec(), given.delayMillis(), given.notBeforeMillis(), Optional.empty());
         var _ = create(
-                new Start(start.runId(), publication, start.fetchesLazily(), Start.Handshake.NONE),
+                new Start(start.runId(), start.publication(), start.fetchesLazily(), Start.Handshake.NONE),
                 Optional.of(new Run.Invoker(
                         parent.history(), step.id(), depth, parent.id(), parent.url(), parent.createdMillis())));
         return runs.latest(start.runId()).orElseThrow();
@@ -108,8 +103,10 @@ final class Starts {
         MessageSpec options = given.withBody(Bytes.EMPTY).withCallbacks(Optional.empty(), given.failureCallback());
         MessageSpec first =
                 Entries.messageOf(options).withWorkflow(new WorkflowLink(number, WorkflowLink.Role.ENTRY, 0));
-        Receipt receipt =
-                queue.publisher().publish(start.publication().withSpec(first)).getFirst();
+        Publication publication = start.publication().withSpec(first);
+        Receipt receipt = invoker.isPresent()
+                ? publishChild(publication)
+                : queue.publisher().publish(publication).getFirst();
         if (receipt.isDuplicate()) {
             return receipt;
         }
@@ -133,6 +130,14 @@ final class Starts {
                 payloadEntry(
                         receipt.messageId(), given.body(), start.publication().dueMillis(queue.nowMillis())));
         return receipt;
+    }
+
+    /** A child is a step of its parent: it is recorded once anyway, and has passed the daily quota for steps. */
+    private Receipt publishChild(Publication publication) {
+        long dueMillis = publication.dueMillis(queue.nowMillis());
+        queue.publisher().checkQuotas(publication.spec().target(), dueMillis - queue.nowMillis());
+        Message message = queue.messages().add(publication.spec(), dueMillis, publication.notBeforeMillis() == 0);
+        return new Receipt(message.id(), "", false);
     }
 
     /** The last run with an id that has been delivered, and whose function may therefore still be running. */

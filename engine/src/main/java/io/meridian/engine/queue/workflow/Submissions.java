@@ -87,9 +87,9 @@ final class Submissions {
         }
     }
 
-    /** The daily quota does not apply, since it would stop runs that have begun. */
     private void requireQuotas(Submission submission) {
         WorkflowLimits.requireMemoryToContinue(queue);
+        queue.publisher().checkDailyQuota(WorkflowLimits.DAILY_QUOTA_FACTOR);
         QueueLimits limits = queue.limits();
         MessageSpec spec = submission.publication().spec();
         Publisher.requireAtMost("maxWorkflowSteps", submission.step().id(), WorkflowLimits.STEPS_MAX);

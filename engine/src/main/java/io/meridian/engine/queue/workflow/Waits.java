@@ -2,12 +2,13 @@
 package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Timers;
 import io.meridian.engine.queue.model.JsonWriter;
-import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.Step;
@@ -20,6 +21,9 @@ import java.util.Optional;
 final class Waits {
     /** Event ids of webhooks are random, so more than one row has the same only if a client repeats them on purpose. */
     private static final int WEBHOOKS_PER_EVENT_MAX = 16;
+
+    /** Releases the overdue waiters, one each time that it rings. No waiter has its number. */
+    private static final Timers.Alarm RELEASE = Timers.Alarm.of(Timers.Kind.WORKFLOW_WAIT, 0);
 
     private final QueueState queue;
     private final Tables tables;
@@ -68,16 +72,43 @@ final class Waits {
     private Optional<Entry> complete(Run run, Step step, String eventId, Optional<Bytes> data) {
         JsonWriter json = Entries.beginResult(step).field("waitEventId", eventId);
         data.ifPresent(bytes -> json.name("out").base64(bytes));
-        return entries.complete(run, step, json.name("waitTimeout").raw(Bytes.of(Boolean.toString(data.isEmpty()))));
+        return entries.complete(run, step, json.field("waitTimeout", data.isEmpty()));
     }
 
+    /** In a paused queue a wait stays open, or the restore of an old backup would time it out at once. */
     void onDeadline(Timers.Alarm alarm) {
-        var _ = wake(tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number())), Optional.empty());
+        if (alarm.equals(RELEASE)) {
+            releaseOverdue();
+        } else if (queue.totals().isPaused()) {
+            tables.put(WorkflowTables.OVERDUE_WAITERS, Key.of(alarm.number()), waiterOf(alarm));
+        } else {
+            var _ = wake(waiterOf(alarm), Optional.empty());
+        }
+    }
+
+    /** Gives one overdue waiter its alarm back, and leaves the others to {@link #RELEASE}. */
+    void releaseOverdue() {
+        if (queue.totals().isPaused()) {
+            return;
+        }
+        tables.first(WorkflowTables.OVERDUE_WAITERS, Key.ROOT).ifPresent(row -> {
+            tables.remove(WorkflowTables.OVERDUE_WAITERS, row.key());
+            queue.timers().move(alarmOf(row.value()), 0, row.value().awaited().deadlineMillis());
+            queue.timers().move(RELEASE, 0, queue.nowMillis());
+        });
+    }
+
+    private Waiter waiterOf(Timers.Alarm alarm) {
+        return tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number()));
     }
 
     /** Restarts a wait that a clock which was ahead has begun. */
-    void correctDeadline(Timers.Alarm alarm) {
-        Waiter waiter = tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number()));
+    void correctDeadline(Timers.Alarm alarm, long alarmMillis) {
+        if (alarm.equals(RELEASE)) {
+            queue.timers().move(RELEASE, alarmMillis, queue.nowMillis());
+            return;
+        }
+        Waiter waiter = waiterOf(alarm);
         Run run = runs.get(waiter.run());
         long aheadMillis = entries.step(run, waiter.step().id())
                 .pendingTaskOf(run)
@@ -96,6 +127,7 @@ final class Waits {
     void remove(Waiter waiter) {
         tables.remove(WorkflowTables.WAITERS, Key.of(waiter.awaited().eventId()).then(waiter.number()));
         tables.remove(WorkflowTables.RUN_WAITERS, runKeyOf(waiter));
+        tables.remove(WorkflowTables.OVERDUE_WAITERS, Key.of(waiter.number()));
         queue.timers().move(alarmOf(waiter), waiter.awaited().deadlineMillis(), 0);
     }
 
@@ -110,7 +142,8 @@ final class Waits {
         long bytes = kept.stream().mapToLong(Bytes::length).sum() + data.length();
         if (kept.size() >= WorkflowLimits.KEPT_EVENTS_MAX
                 || bytes > queue.limits().messageBytes()) {
-            throw QueueError.THROTTLED.because("the workflow run has too many events that it has not waited for yet");
+            throw new CommandException(
+                    FailureKind.BUSY.failure("the run already has the most events that it can keep for later waits"));
         }
         tables.put(
                 WorkflowTables.KEPT_EVENTS, Key.of(run.history()).then(eventId).then(queue.nextNumber()), data);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.Answer;
 
 /** The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level. */
 public final class WorkflowLimits {
@@ -23,6 +25,9 @@ public final class WorkflowLimits {
     /** How many waiters, runs or messages one operation changes. Each takes about ten rows. */
     public static final int CHANGES_MAX = 100;
 
+    /** Runs that have begun go on until the day has had this many times its quota of messages. */
+    static final int DAILY_QUOTA_FACTOR = 2;
+
     /** How many rows one query visits. */
     static final int ROWS_MAX = 1_000;
 
@@ -36,5 +41,10 @@ public final class WorkflowLimits {
         if (queue.isOverdrawn()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
+    }
+
+    /** Whether a result may be stored. A small one always may, so that runs can end and free their memory. */
+    static boolean hasRoomFor(QueueState queue, Bytes result) {
+        return result.length() <= Answer.EXCERPT_BYTES || !queue.isOverdrawn();
     }
 }

@@ -61,7 +61,10 @@ final class WorkflowTables {
     /** By event id and history. */
     static final Table<Waits.Webhook> WEBHOOKS = Table.of(45, Waits.Webhook.class);
 
-    /** The ended runs whose messages and waiters are still to be removed, by a number that increases. */
+    /**
+     * The ended runs whose messages and waiters are still to be removed, by the time until which that is postponed and
+     * a number that increases.
+     */
     static final Table<Cleanup.Closing> CLOSING = Table.of(46, Cleanup.Closing.class);
 
     /** The same runs, by run. */
@@ -72,6 +75,9 @@ final class WorkflowTables {
 
     /** The histories that no run uses and whose rows are being removed, by history. */
     static final Table<Long> UNUSED = Table.of(49, Long.class);
+
+    /** The waiters whose deadlines passed while the queue was paused, by the waiter's number. */
+    static final Table<Waiter> OVERDUE_WAITERS = Table.of(50, Waiter.class);
 
     private WorkflowTables() {}
 }

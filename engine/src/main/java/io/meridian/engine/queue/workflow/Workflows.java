@@ -25,7 +25,7 @@ public final class Workflows implements QueueExtension {
     @Override
     public void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {
         if (alarm.kind() == Timers.Kind.WORKFLOW_WAIT) {
-            new Waits(queue).correctDeadline(alarm);
+            new Waits(queue).correctDeadline(alarm, alarmMillis);
         }
     }
 
@@ -60,6 +60,11 @@ public final class Workflows implements QueueExtension {
     @Override
     public void onFinished(QueueState queue, StoredMessage stored, Answer last) {
         deliveriesOf(queue, stored.spec()).ifPresent(run -> run.onFinished(stored, last));
+    }
+
+    @Override
+    public void onResumed(QueueState queue) {
+        new Waits(queue).releaseOverdue();
     }
 
     @Override

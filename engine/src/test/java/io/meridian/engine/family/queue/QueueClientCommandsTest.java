@@ -168,6 +168,8 @@ class QueueClientCommandsTest {
                         1,
                         "dead-letters",
                         1,
+                        "dead-runs",
+                        0,
                         "paused",
                         0,
                         "published-today",

@@ -10,7 +10,9 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
+import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
@@ -248,14 +250,14 @@ class RunLifecycleTest {
         RunFilter filter = new RunFilter(
                 Filter.ALL.and(Filter.Field.LABEL, List.of("wanted")), List.of(), List.of(), 0, List.of(), List.of());
 
-        RunQueries.Slice first =
-                queue.run(new RunQueries.SearchRuns(RunQueries.Scope.ALL, filter, false, Optional.empty(), 1));
-        RunQueries.Slice second =
-                queue.run(new RunQueries.SearchRuns(RunQueries.Scope.ALL, filter, false, first.next(), 1));
+        RunQueries.RunSlice first = queue.run(
+                new RunQueries.SearchRuns(filter, Cursor.start(Listing.RUNS, false), 1, Long.MAX_VALUE, false));
+        RunQueries.RunSlice second =
+                queue.run(new RunQueries.SearchRuns(filter, first.rest().orElseThrow(), 1, Long.MAX_VALUE, false));
 
         assertThat(Stream.of(first, second)
-                        .map(slice -> slice.matches().getFirst().view().run().id()))
+                        .map(slice -> slice.matches().getFirst().run().id()))
                 .containsExactly("c", "a");
-        assertThat(second.next()).isEmpty();
+        assertThat(second.rest()).isEmpty();
     }
 }

@@ -85,7 +85,7 @@ class WaitsAndChildrenTest {
             var _ = queue.run(new EventOperations.NotifyRun("a", "event", Bytes.of("" + i)));
         }
         assertThatThrownBy(() -> queue.run(new EventOperations.NotifyRun("a", "event", Bytes.EMPTY)))
-                .hasMessageStartingWith("THROTTLED");
+                .hasMessageStartingWith("BUSY");
 
         runs.await("a", 1, "event", 1_000);
         runs.await("a", 2, "event", 1_000);

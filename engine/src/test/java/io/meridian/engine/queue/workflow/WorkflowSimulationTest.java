@@ -9,6 +9,9 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.Sync;
+import io.meridian.engine.queue.inspect.Cursor;
+import io.meridian.engine.queue.inspect.Filter;
+import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Header;
@@ -20,7 +23,6 @@ import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,7 @@ class WorkflowSimulationTest {
             advance(true);
         }
         for (int round = 0;
-                !inFlight.isEmpty() || !search(RunQueries.Scope.LIVE).isEmpty();
+                !inFlight.isEmpty() || !search(Listing.RUNS, RunView.STARTED).isEmpty();
                 round++) {
             assertThat(round)
                     .as("rounds until all runs have ended, with seed %d", seed)
@@ -57,7 +59,7 @@ class WorkflowSimulationTest {
             advance(false);
         }
 
-        List<RunView> succeeded = search(RunQueries.Scope.ALL).stream()
+        List<RunView> succeeded = search(Listing.RUNS).stream()
                 .filter(view -> view.run().options().target().retries() == 1
                         && view.state().equals("RUN_SUCCESS"))
                 .toList();
@@ -72,13 +74,10 @@ class WorkflowSimulationTest {
         runs.assertExpiresCompletely();
     }
 
-    private List<RunView> search(RunQueries.Scope scope) {
-        return queue
-                .run(new RunQueries.SearchRuns(scope, RunFilter.ALL, true, Optional.empty(), 1_000))
-                .matches()
-                .stream()
-                .map(RunQueries.Match::view)
-                .toList();
+    private List<RunView> search(Listing listing, String... states) {
+        RunFilter filter = new RunFilter(Filter.ALL, List.of(), List.of(), 0, List.of(states), List.of());
+        return queue.run(new RunQueries.SearchRuns(filter, Cursor.start(listing, true), 1_000, Long.MAX_VALUE, true))
+                .matches();
     }
 
     private void disturb() {
@@ -99,7 +98,7 @@ class WorkflowSimulationTest {
         } else if (dice < 14) {
             var _ = queue.run(new EventOperations.NotifyWaiters("event", Bytes.EMPTY, 0));
         } else if (dice < 18) {
-            List<String> dead = search(RunQueries.Scope.DEAD).stream()
+            List<String> dead = search(Listing.DEAD_RUNS).stream()
                     .map(view -> view.failure().orElseThrow().deadLetterId())
                     .toList();
             var _ = queue.run(new DeadRunOperations.ReviveRuns(dead, dice != 17, true, OptionChanges.NONE, 0));

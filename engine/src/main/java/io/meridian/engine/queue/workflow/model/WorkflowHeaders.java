@@ -3,7 +3,6 @@ package io.meridian.engine.queue.workflow.model;
 
 import io.meridian.engine.queue.model.Header;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The headers of the workflow protocol that both the engine and the API know. */
 public final class WorkflowHeaders {
@@ -21,21 +20,5 @@ public final class WorkflowHeaders {
     /** The headers that name a run. */
     public static List<Header> of(String runId, long createdMillis) {
         return List.of(new Header(RUN_ID, runId), new Header(CREATED_AT, Long.toString(createdMillis)));
-    }
-
-    /** The overrides, after those headers of the base that have other names. */
-    public static List<Header> merged(List<Header> base, List<Header> overrides) {
-        return Stream.concat(
-                        base.stream()
-                                .filter(header ->
-                                        Header.find(overrides, header.name()).isEmpty()),
-                        overrides.stream())
-                .toList();
-    }
-
-    public static List<Header> without(List<Header> headers, String name) {
-        return headers.stream()
-                .filter(header -> !header.name().equalsIgnoreCase(name))
-                .toList();
     }
 }
