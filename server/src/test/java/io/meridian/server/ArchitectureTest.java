@@ -40,7 +40,7 @@ final class ArchitectureTest {
             lua lua.text lua.runtime lua.compiler lua.library.common lua.library.string lua.library.json
             lua.library.binary lua.library
 
-            engine engine.codec engine.ordered
+            engine engine.codec engine.lock engine.ordered
             engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.database engine.placement engine.queue.model engine.usage
             engine.script engine.keyspace engine.option engine.command

@@ -14,6 +14,7 @@ import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
 import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.keyspace.NumberedKeys.InPlaceChanges;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.notify.Effects;

@@ -14,7 +14,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.keyspace.LongQueryException;
 import io.meridian.engine.keyspace.NumberedView;
-import io.meridian.engine.keyspace.ReaderGate;
+import io.meridian.engine.lock.ReaderGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -12,7 +12,7 @@ import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.AllCommands;
-import io.meridian.engine.keyspace.ReaderGate;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.testing.Batches;
 import java.util.Arrays;
 import java.util.List;

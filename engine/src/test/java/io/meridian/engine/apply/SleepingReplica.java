@@ -3,8 +3,8 @@ package io.meridian.engine.apply;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.database.SleepingKeys;
-import io.meridian.engine.keyspace.ReaderGate;
 import io.meridian.engine.keyspace.Residency;
+import io.meridian.engine.lock.ReaderGate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.keyspace.LockPause;
+import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.metadata.Consistency;
 import java.util.concurrent.Executor;

@@ -2,7 +2,7 @@
 package io.meridian.store.state;
 
 import io.meridian.engine.entry.Section;
-import io.meridian.engine.keyspace.ReaderGate;
+import io.meridian.engine.lock.ReaderGate;
 import io.meridian.store.lock.GroupLock;
 import io.meridian.store.lock.RecentWriters;
 import io.meridian.store.memory.GroupWalks;

@@ -26,7 +26,7 @@ import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeyspaceView;
-import io.meridian.engine.keyspace.LockPause;
+import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.option.ArgReader;
 import io.meridian.engine.option.ScanCursor;
 import io.meridian.engine.value.Value;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.keyspace;
+package io.meridian.engine.lock;
 
 import java.util.function.Supplier;
 

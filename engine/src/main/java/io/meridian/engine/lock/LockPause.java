@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.keyspace;
+package io.meridian.engine.lock;
 
 /** Lets a long query release the group's shared lock between two slices of its work. */
 public interface LockPause {
