@@ -7,6 +7,7 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.engine.keyspace.KeysLoader;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.FunctionLibraries.Library;
@@ -148,7 +149,7 @@ public final class DatabaseCursor {
     /** The same, and passes each hidden key with its value to a second visitor. They come after all others. */
     public void visitTaken(KeysSnapshot.Visitor ofKeys, BiConsumer<Bytes, Bytes> ofHiddenKeys) {
         KeysSnapshot.Visitor visitor = (number, key, value, expiryMillis) -> {
-            if (number == GroupKeys.HIDDEN) {
+            if (number == HiddenKeyspace.NUMBER) {
                 ofHiddenKeys.accept(key, ((StringValue) value).peek());
             } else {
                 ofKeys.visit(number, key, value, expiryMillis);

@@ -58,7 +58,7 @@ final class LegacyWrites {
             dedup.markLegacy();
         } else if (dedup.isLegacy()) {
             dedup.forgetLegacy();
-            state.keys().forgetFlushes();
+            state.keys().flushes().forgetAll();
         }
     }
 

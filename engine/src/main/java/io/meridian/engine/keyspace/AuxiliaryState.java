@@ -252,7 +252,7 @@ public final class AuxiliaryState {
 
             @Override
             public void free(int database) {
-                keys.dropDatabase(database);
+                keys.flushes().dropDatabase(database);
                 restoreLocks.remove(database);
                 drop(database, true, true);
             }

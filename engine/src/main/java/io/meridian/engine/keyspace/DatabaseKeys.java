@@ -104,15 +104,19 @@ final class DatabaseKeys extends DueHeap.Item {
     /** The number of hidden keys, asleep or not. */
     long hiddenSize() {
         SleepingKeys asleep = stub;
-        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
-        return asleep != null ? asleep.countsOf(GroupKeys.HIDDEN).size() : hidden == null ? 0 : hidden.table.size();
+        NumberedKeys hidden = numbered[HiddenKeyspace.NUMBER];
+        return asleep != null
+                ? asleep.countsOf(HiddenKeyspace.NUMBER).size()
+                : hidden == null ? 0 : hidden.table.size();
     }
 
     /** The heap bytes of the hidden keys, asleep or not. */
     long hiddenBytes() {
         SleepingKeys asleep = stub;
-        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
-        return asleep != null ? asleep.countsOf(GroupKeys.HIDDEN).bytes() : hidden == null ? 0 : hidden.memoryBytes();
+        NumberedKeys hidden = numbered[HiddenKeyspace.NUMBER];
+        return asleep != null
+                ? asleep.countsOf(HiddenKeyspace.NUMBER).bytes()
+                : hidden == null ? 0 : hidden.memoryBytes();
     }
 
     /** A copy of the value of {@link HiddenKeyspace#SECRETS}, asleep or not; empty if there is none. */
@@ -121,7 +125,7 @@ final class DatabaseKeys extends DueHeap.Item {
         if (asleep != null) {
             return asleep.hidden().secrets();
         }
-        NumberedKeys hidden = numbered[GroupKeys.HIDDEN];
+        NumberedKeys hidden = numbered[HiddenKeyspace.NUMBER];
         Object slot = hidden == null ? null : hidden.find(HiddenKeyspace.SECRETS);
         return slot == null
                 ? Bytes.EMPTY

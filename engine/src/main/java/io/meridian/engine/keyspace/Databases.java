@@ -7,6 +7,7 @@ import io.meridian.engine.DueHeap;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.memory.MemoryAccount;
 import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class Databases {
 
     /** Gives a numbered database an empty table. */
     NumberedKeys addTable(DatabaseKeys owner, int number) {
-        NumberedKeys keys = new NumberedKeys(common, owner, number == GroupKeys.HIDDEN);
+        NumberedKeys keys = new NumberedKeys(common, owner, number == HiddenKeyspace.NUMBER);
         set(owner, number, keys);
         return keys;
     }
@@ -90,7 +91,7 @@ public final class Databases {
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
         owner.numbered[number] = keys;
         outbound.attach(owner.id, number, keys);
-        if (number == GroupKeys.HIDDEN) {
+        if (number == HiddenKeyspace.NUMBER) {
             owner.setAlarm(keys.firstAlarm());
         }
     }
@@ -137,7 +138,7 @@ public final class Databases {
             owner.count(-keys.table.size(), -keys.memoryBytes());
             detach(owner, number);
             owner.reschedule();
-            if (number == GroupKeys.HIDDEN) {
+            if (number == HiddenKeyspace.NUMBER) {
                 owner.setAlarm(Alarms.NEVER);
             }
             if (owner.hasNoTable()) {

@@ -8,7 +8,6 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
-import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.eviction.AccessClock;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.eviction.RemovalCounts;
@@ -40,11 +39,8 @@ public final class GroupKeys {
     /** The number of numbered databases (SELECT) in each database. */
     public static final int NUMBERS = 16;
 
-    /** The number of the hidden keyspace, which no client can select. It is in the database's main group. */
-    public static final int HIDDEN = HiddenKeyspace.NUMBER;
-
     /** The number of key tables in a database: the numbered databases and the hidden keyspace. */
-    static final int TABLES = HIDDEN + 1;
+    static final int TABLES = HiddenKeyspace.NUMBER + 1;
 
     /** The exclusive upper bound for database ids. */
     public static final int DATABASES_MAX = DatabaseMap.IDS_MAX;
@@ -66,6 +62,7 @@ public final class GroupKeys {
     private final KeyOwnerships ownerships = auxiliary.ownerships();
     private final OutboundKeys.Tracker outboundKeys = new OutboundKeys.Tracker(this);
     private final Databases databases;
+    private final Flushes flushes;
     private long version;
     private long aheadMillis;
     private int featureLevel;
@@ -86,6 +83,7 @@ public final class GroupKeys {
         this.hash = SipHash.seeded(seed);
         this.common = new Common(hash, removals, useClock, inPlace);
         this.databases = new Databases(this, common, memory);
+        this.flushes = new Flushes(this, removals);
         this.empty = new NumberedKeys(common, new DatabaseKeys(0, databases), false);
     }
 
@@ -501,66 +499,8 @@ public final class GroupKeys {
                 : keys == null ? at(database, number) : keys;
     }
 
-    void clear(int database, int number) {
-        // Test for keys, not for the table: after loading a snapshot, an empty numbered database has no table.
-        if (at(database, number).table.size() > 0) {
-            recordFlush(database, number);
-            drop(database, number);
-        }
-    }
-
-    /** Like {@link #clear} for all numbered databases and the hidden keyspace, without waking the database. */
-    void clearAll(int database) {
-        SleepingKeys stub = residency().stubOf(database);
-        for (int number = 0; number < TABLES; number++) {
-            NumberedKeys held = inMemory(database, number);
-            if ((stub == null ? held.table.size() : stub.countsOf(number).size()) > 0) {
-                recordFlush(database, number);
-            }
-        }
-        databases.dropAll(database);
-    }
-
-    /** Removes all keys of a numbered database without any notification. */
-    void drop(int database, int number) {
-        if (at(database, number) != empty) {
-            databases.drop(databases.findOrAdd(database), number);
-        }
-    }
-
-    /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
-    public void dropDatabase(int database) {
-        databases.dropAll(database);
-        removals.forgetFlushed(database);
-        ownerships.remove(database);
-        outboundKeys.onFlush(database);
-        effects.dropped(database);
-    }
-
-    void swap(int database, int one, int other) {
-        recordFlush(database, one);
-        recordFlush(database, other);
-        NumberedKeys first = atToChange(database, one);
-        DatabaseKeys owner = databases.findOrAdd(database);
-        owner.markChanged();
-        databases.set(owner, one, atToChange(database, other));
-        databases.set(owner, other, first);
-    }
-
-    private void recordFlush(int database, int number) {
-        if (number != HIDDEN) {
-            removals.flushed(database, number, version);
-            effects.flushed(database, number);
-        }
-        ownerships.onFlush(database);
-        outboundKeys.onFlush(database);
-    }
-
-    /**
-     * Forgets when numbered databases were flushed or swapped; allowed only when no earlier WATCH can still be open.
-     */
-    public void forgetFlushes() {
-        removals.forgetFlushed();
+    public Flushes flushes() {
+        return flushes;
     }
 
     /** Whether a missing key has been missing continuously since this version. */

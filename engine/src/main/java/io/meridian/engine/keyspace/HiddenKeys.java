@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
@@ -53,7 +54,7 @@ final class HiddenKeys implements MeteredKeyspace {
         group.auxiliary()
                 .queueUsage(database, group.auxiliary().queueUsage(database).with(QueueUsage.Status.EMPTY));
         if (!secrets.isEmpty() && group.databases().isMain(database)) {
-            group.atToChange(database, GroupKeys.HIDDEN).put(SECRETS, slotOf(SECRETS, secrets, version));
+            group.atToChange(database, HiddenKeyspace.NUMBER).put(SECRETS, slotOf(SECRETS, secrets, version));
         }
     }
 
@@ -63,7 +64,7 @@ final class HiddenKeys implements MeteredKeyspace {
 
     private NumberedKeys table() {
         view.chargeWork(ACCESS_WORK_UNITS);
-        return group.at(view.database, GroupKeys.HIDDEN);
+        return group.at(view.database, HiddenKeyspace.NUMBER);
     }
 
     @Override
@@ -87,7 +88,7 @@ final class HiddenKeys implements MeteredKeyspace {
     public @Nullable Bytes put(Bytes key, Bytes value) {
         requireMutation();
         view.chargeWork(ACCESS_WORK_UNITS + value.length() / Value.BYTES_PER_WORK_UNIT);
-        return valueOf(group.atToChange(view.database, GroupKeys.HIDDEN).put(key, slotOf(key, value, version)));
+        return valueOf(group.atToChange(view.database, HiddenKeyspace.NUMBER).put(key, slotOf(key, value, version)));
     }
 
     @Override

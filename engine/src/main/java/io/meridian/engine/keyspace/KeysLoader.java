@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
@@ -225,7 +226,7 @@ public final class KeysLoader {
                     numbered.table.size() + " keys loaded, but the declared total is " + numbered.size);
         }
         KeyTable keys = numbered.table.build();
-        boolean isHidden = numbered.number == GroupKeys.HIDDEN;
+        boolean isHidden = numbered.number == HiddenKeyspace.NUMBER;
         into.accept(new Table(
                 numbered.database,
                 numbered.number,

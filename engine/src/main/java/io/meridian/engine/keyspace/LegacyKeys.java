@@ -67,8 +67,8 @@ public final class LegacyKeys {
     public static void finishFlush(GroupKeys keys, int database, int number) {
         if (keys.has(database, number)) {
             // Swapping it with itself records the flush for WATCH.
-            keys.swap(database, number, number);
-            keys.drop(database, number);
+            keys.flushes().swap(database, number, number);
+            keys.flushes().drop(database, number);
         }
     }
 

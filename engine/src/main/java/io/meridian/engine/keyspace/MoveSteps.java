@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
@@ -88,13 +89,13 @@ public final class MoveSteps {
             number = GroupKeys.NUMBERS;
         }
         while (number < GroupKeys.NUMBERS && keys.at(database, number).table.size() == 0) {
-            keys.drop(database, number++);
+            keys.flushes().drop(database, number++);
             tag = 0;
         }
         if (number == GroupKeys.NUMBERS) {
             long foreignBytes = now.isMain() ? 0 : keys.databases().hiddenBytes(database);
             if (foreignBytes > 0) {
-                keys.drop(database, GroupKeys.HIDDEN);
+                keys.flushes().drop(database, HiddenKeyspace.NUMBER);
                 storage.removedForeign(database, foreignBytes, keys.wallSecond(nowMillis));
             }
             keys.auxiliary().drop(database, !now.isMain(), !now.servesAny());
@@ -164,14 +165,15 @@ public final class MoveSteps {
         KeyOwnership serving = put(now.at(Stage.SETTLED, next, next));
         if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
             // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.
-            HiddenKeys.keepingSecrets(keys, database, version, () -> keys.drop(database, GroupKeys.HIDDEN));
+            HiddenKeys.keepingSecrets(
+                    keys, database, version, () -> keys.flushes().drop(database, HiddenKeyspace.NUMBER));
         }
         return serving;
     }
 
     private boolean hasIncompleteHiddenKeys() {
         return keys.databases().hiddenBytes(database) > 0
-                && keys.at(database, GroupKeys.HIDDEN).find(HiddenKeys.INCOMPLETE) != null;
+                && keys.at(database, HiddenKeyspace.NUMBER).find(HiddenKeys.INCOMPLETE) != null;
     }
 
     private KeyOwnership ownership() {

@@ -187,12 +187,12 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clear() {
-        keys.clear(database, number());
+        keys.flushes().clear(database, number());
     }
 
     @Override
     public void swapWith(int number) {
-        keys.swap(database, number(), GroupKeys.checked(number));
+        keys.flushes().swap(database, number(), GroupKeys.checked(number));
     }
 
     @Override
@@ -263,7 +263,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clearForRestore() {
-        HiddenKeys.keepingSecrets(keys, database, version, () -> keys.clearAll(database));
+        HiddenKeys.keepingSecrets(keys, database, version, () -> keys.flushes().clearAll(database));
         keys.auxiliary().scriptsToChange(database).libraries().clear();
         keys.auxiliary().importProgress(database, ImportProgress.NONE);
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.ScriptCache;
@@ -81,7 +82,7 @@ public final class OutboundKeys {
             long size = Slot.memoryBytes(slot);
             bytes += size;
             // The name is shown to operators, and that of a hidden key means nothing to them.
-            if (size > largestBytes && number != GroupKeys.HIDDEN) {
+            if (size > largestBytes && number != HiddenKeyspace.NUMBER) {
                 largest = Slot.key(frozen);
                 largestBytes = size;
             }
@@ -118,7 +119,7 @@ public final class OutboundKeys {
         public void writeTo(ByteWriter out) {
             out.varint(aheadMillis);
             if (hasFirstHidden) {
-                MovedBatch.write(out, GroupKeys.HIDDEN, HiddenKeys.slotOf(HiddenKeys.INCOMPLETE, Bytes.EMPTY, 1));
+                MovedBatch.write(out, HiddenKeyspace.NUMBER, HiddenKeys.slotOf(HiddenKeys.INCOMPLETE, Bytes.EMPTY, 1));
             }
             items.forEach(item -> item.accept(out));
         }
@@ -138,7 +139,9 @@ public final class OutboundKeys {
     }
 
     private boolean leaves(int keyNumber, Bytes key) {
-        return keyNumber == GroupKeys.HIDDEN ? movesMain() : to.groupOf(key).equals(target);
+        return keyNumber == HiddenKeyspace.NUMBER
+                ? movesMain()
+                : to.groupOf(key).equals(target);
     }
 
     private boolean movesMain() {
@@ -146,7 +149,7 @@ public final class OutboundKeys {
     }
 
     private long take(Batch batch, int keyNumber, Object slot) {
-        if (keyNumber == GroupKeys.HIDDEN && !hasTakenHidden) {
+        if (keyNumber == HiddenKeyspace.NUMBER && !hasTakenHidden) {
             hasTakenHidden = true;
             batch.hasFirstHidden = true;
         }
@@ -155,7 +158,7 @@ public final class OutboundKeys {
 
     /** Records that a key is about to be changed or removed. */
     void beforeChange(int keyNumber, int keyTag, Bytes key) {
-        if (keyNumber == GroupKeys.HIDDEN && initialLevel < FeatureLevels.LEVEL_3 && movesMain()) {
+        if (keyNumber == HiddenKeyspace.NUMBER && initialLevel < FeatureLevels.LEVEL_3 && movesMain()) {
             // The target's nodes may be too old to read hidden keys. The next attempt compares the levels.
             fail("the group's feature level has risen");
         }
@@ -251,7 +254,7 @@ public final class OutboundKeys {
                     .ifPresent(history -> batch.add(MovedBatch.STORAGE, history.copy()::writeTo));
         }
         if (hasLeft && hasTakenHidden && isScanComplete() && changed.isEmpty()) {
-            batch.add(GroupKeys.HIDDEN, KeyEntry.absent(HiddenKeys.INCOMPLETE));
+            batch.add(HiddenKeyspace.NUMBER, KeyEntry.absent(HiddenKeys.INCOMPLETE));
         }
         if (movesMain()) {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);

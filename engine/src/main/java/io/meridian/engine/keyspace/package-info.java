@@ -9,6 +9,7 @@
  *                                                  slot = PackedString (key and short string in one array) | KeyEntry
  * NumberedView, NumberedKeyspace   what one command reads and changes; expired keys are hidden here
  * ActiveExpiry, EvictionSample     remove expired keys; choose keys to evict
+ * Flushes                          remove or swap whole key tables
  * Databases, Residency             which databases have keys, and which of them are in memory
  * AuxiliaryState                   scripts, users and other replicated state, by database
  * KeysSnapshot, KeysLoader         save and load keys; a SnapshotPart keeps old values until the scan reaches them

@@ -161,7 +161,7 @@ class HiddenKeysTest {
             publishDelayed();
             assertThat(!isAsleep || replica.sleep(0)).isTrue();
 
-            state.keys().dropDatabase(0);
+            state.keys().flushes().dropDatabase(0);
 
             assertThat(view().alarms().earliest(_ -> false)).isEqualTo(Alarms.NEVER);
             assertThat(List.of(state.memoryBytes(), state.size())).containsOnly(0L);

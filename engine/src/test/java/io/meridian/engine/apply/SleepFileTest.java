@@ -177,7 +177,7 @@ class SleepFileTest {
     void aSleepingDatabaseIsDroppedWithoutWaking() {
         sleep();
 
-        replica.state.keys().dropDatabase(0);
+        replica.state.keys().flushes().dropDatabase(0);
 
         assertThat(new long[] {
                     replica.wakes,

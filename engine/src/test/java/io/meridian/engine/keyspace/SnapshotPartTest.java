@@ -89,7 +89,7 @@ class SnapshotPartTest {
         assertThat(snapshot.take(Integer.MAX_VALUE)).isFalse();
         assertThat(snapshot.retainedBytes()).isZero();
 
-        keys.clear(0, 0);
+        keys.flushes().clear(0, 0);
         assertThat(snapshot.retainedBytes()).as("it no longer holds the table").isZero();
     }
 
@@ -102,7 +102,7 @@ class SnapshotPartTest {
         long all = keys.memoryBytes();
         KeysSnapshot snapshot = keys.beginSnapshot();
         if (isFlushed) {
-            keys.clear(0, 0);
+            keys.flushes().clear(0, 0);
         } else {
             IntStream.range(0, 1000).forEach(i -> remove("key" + i));
         }

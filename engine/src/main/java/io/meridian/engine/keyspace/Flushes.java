@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.ordered.HiddenKeyspace;
+
+/**
+ * Removes or swaps whole key tables of a group, and reports that to WATCH, to clients and to running moves.
+ *
+ * <p>Needs the group's exclusive lock.
+ */
+public final class Flushes {
+    private final GroupKeys group;
+    private final Databases databases;
+    private final RemovalHistory removals;
+
+    Flushes(GroupKeys group, RemovalHistory removals) {
+        this.group = group;
+        this.databases = group.databases();
+        this.removals = removals;
+    }
+
+    void clear(int database, int number) {
+        // Test for keys, not for the table: after loading a snapshot, an empty numbered database has no table.
+        if (group.at(database, number).table.size() > 0) {
+            recordFlush(database, number);
+            drop(database, number);
+        }
+    }
+
+    /** Like {@link #clear} for all numbered databases and the hidden keyspace, without waking the database. */
+    void clearAll(int database) {
+        SleepingKeys stub = group.residency().stubOf(database);
+        for (int number = 0; number < GroupKeys.TABLES; number++) {
+            NumberedKeys held = group.inMemory(database, number);
+            if ((stub == null ? held.table.size() : stub.countsOf(number).size()) > 0) {
+                recordFlush(database, number);
+            }
+        }
+        databases.dropAll(database);
+    }
+
+    /** Removes all keys of a numbered database without any notification. */
+    void drop(int database, int number) {
+        // This wakes the database if it sleeps.
+        var _ = group.at(database, number);
+        if (group.has(database, number)) {
+            databases.drop(databases.findOrAdd(database), number);
+        }
+    }
+
+    /** Removes a deleted database's keys, its flush history and its key ownership. Only a log entry may call this. */
+    public void dropDatabase(int database) {
+        databases.dropAll(database);
+        removals.forgetFlushed(database);
+        group.auxiliary().ownerships().remove(database);
+        group.outboundKeys().onFlush(database);
+        group.effects().dropped(database);
+    }
+
+    void swap(int database, int one, int other) {
+        recordFlush(database, one);
+        recordFlush(database, other);
+        NumberedKeys first = group.atToChange(database, one);
+        DatabaseKeys owner = databases.findOrAdd(database);
+        owner.markChanged();
+        databases.set(owner, one, group.atToChange(database, other));
+        databases.set(owner, other, first);
+    }
+
+    private void recordFlush(int database, int number) {
+        if (number != HiddenKeyspace.NUMBER) {
+            removals.flushed(database, number, group.version());
+            group.effects().flushed(database, number);
+        }
+        group.auxiliary().ownerships().onFlush(database);
+        group.outboundKeys().onFlush(database);
+    }
+
+    /**
+     * Forgets when numbered databases were flushed or swapped; allowed only when no earlier WATCH can still be open.
+     */
+    public void forgetAll() {
+        removals.forgetFlushed();
+    }
+}
