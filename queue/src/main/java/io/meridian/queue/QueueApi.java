@@ -18,7 +18,7 @@ public final class QueueApi {
 
     /** The first endpoint that matches a request handles it. */
     public static List<QueueEndpoint> endpoints() {
-        return Stream.<List<QueueEndpoint>>of(
+        return Stream.of(
                         // Publishing and signing keys.
                         PublishEndpoints.ALL,
                         KeyEndpoints.ALL,
@@ -29,9 +29,7 @@ public final class QueueApi {
                         DeadLetterEndpoints.ALL,
                         OverviewEndpoint.ALL,
                         // FIFO queues, flow control, URL groups and schedules.
-                        ManageEndpoints.ALL,
-                        // Administration.
-                        List.of())
+                        ManageEndpoints.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -3,12 +3,16 @@ package io.meridian.engine.entry;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.keyspace.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +94,17 @@ public interface Replica extends GroupView {
     /** Like {@link #read}, but returns null if an entry holds the group's lock for more than a brief moment. */
     default @Nullable Reply tryRead(int database, int number, Query query) {
         return read(database, number, query);
+    }
+
+    /** Like {@link #tryRead}, for a query whose result is not a reply; empty if the database cannot be read now. */
+    default <T> Optional<T> tryCompute(int database, Function<KeyspaceView, T> reader) {
+        AtomicReference<T> result = new AtomicReference<>();
+        Command.Query query = keys -> {
+            result.set(reader.apply(keys));
+            return Reply.OK;
+        };
+        var _ = tryRead(database, 0, query.answering());
+        return Optional.ofNullable(result.get());
     }
 
     /**

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
-import io.meridian.engine.Reply;
-import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,13 +131,7 @@ final class AlarmWatch {
 
     /** Runs under the group's lock; empty if the replica cannot be read. */
     private Optional<Scan> read() {
-        AtomicReference<Scan> scan = new AtomicReference<>();
-        Command.Query query = keys -> {
-            scan.set(scanOf(keys));
-            return Reply.OK;
-        };
-        var _ = replica.tryRead(0, 0, query.answering());
-        return Optional.ofNullable(scan.get());
+        return replica.tryCompute(0, this::scanOf);
     }
 
     private Scan scanOf(KeyspaceView keys) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
-import io.meridian.engine.Reply;
-import io.meridian.engine.command.Command;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.ordered.Key;
@@ -18,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,13 +34,7 @@ record ClaimedMessages(Optional<SigningKeys> keys, List<Sendable> sendable, List
 
     /** Reads under the group's lock; empty if the database cannot be read, as when it has just moved. */
     static Optional<ClaimedMessages> read(Replica replica, int database, List<Claim> claims) {
-        AtomicReference<ClaimedMessages> read = new AtomicReference<>();
-        Command.Query query = keys -> {
-            read.set(of(QueueCommands.stateOf(keys), claims));
-            return Reply.OK;
-        };
-        var _ = replica.tryRead(database, 0, query.answering());
-        return Optional.ofNullable(read.get());
+        return replica.tryCompute(database, keys -> of(QueueCommands.stateOf(keys), claims));
     }
 
     private static ClaimedMessages of(QueueState queue, List<Claim> claims) {

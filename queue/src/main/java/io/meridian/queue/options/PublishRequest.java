@@ -69,6 +69,7 @@ public record PublishRequest(String destination, String queue, MessageOptions op
         return new PublishRequest(destination, queue, options.withDefaults(defaults), body);
     }
 
+    /** Stricter than {@link Target#namesGroup}, because this destination is unchecked and may be neither. */
     public boolean namesGroup() {
         return Names.isValid(destination);
     }

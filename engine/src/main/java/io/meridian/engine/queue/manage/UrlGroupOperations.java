@@ -50,7 +50,7 @@ public final class UrlGroupOperations {
     public record RemoveEndpoints(String name, List<Endpoint> endpoints) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {
-            UrlGroup group = require(queue, name);
+            UrlGroup group = queue.publisher().groupOf(name);
             List<Endpoint> kept = group.endpoints().stream()
                     .filter(old -> endpoints.stream().noneMatch(removed -> matches(removed, old)))
                     .toList();
@@ -63,7 +63,7 @@ public final class UrlGroupOperations {
         @Override
         public Integer run(QueueState queue) {
             queue.requireMemory();
-            UrlGroup group = require(queue, name);
+            UrlGroup group = queue.publisher().groupOf(name);
             return save(queue, group, group.endpoints(), defaults);
         }
     }
@@ -72,7 +72,7 @@ public final class UrlGroupOperations {
     public record GetUrlGroup(String name) implements QueueOperation.Read<UrlGroup> {
         @Override
         public UrlGroup run(QueueState queue) {
-            return require(queue, name);
+            return queue.publisher().groupOf(name);
         }
     }
 
@@ -114,10 +114,6 @@ public final class UrlGroupOperations {
 
     private static Optional<UrlGroup> find(QueueState queue, String name) {
         return queue.tables().find(QueueTables.URL_GROUPS, Key.of(name));
-    }
-
-    private static UrlGroup require(QueueState queue, String name) {
-        return find(queue, name).orElseThrow(() -> QueueError.NOTFOUND.because("URL group " + name + " not found"));
     }
 
     private static int save(QueueState queue, UrlGroup group, List<Endpoint> endpoints, List<Header> defaults) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
-import java.util.HexFormat;
-
 /**
  * The part of a stored message that never changes.
  *
@@ -20,7 +18,6 @@ public record Message(
         MessageSpec spec,
         boolean isDelayed) {
     private static final String PREFIX = "msg_";
-    private static final int DIGITS = 16;
 
     /** A message for a fixed time. */
     public Message(long number, long nonce, long createdMillis, long notBeforeMillis, long parent, MessageSpec spec) {
@@ -28,7 +25,7 @@ public record Message(
     }
 
     public String id() {
-        return PREFIX + HexFormat.of().toHexDigits(nonce) + Long.toHexString(number);
+        return Ids.of(PREFIX, nonce, number);
     }
 
     public Message withSpec(MessageSpec other) {
@@ -37,10 +34,6 @@ public record Message(
 
     /** The number in an id; 0 if the id is malformed. */
     public static long numberOf(String id) {
-        int start = PREFIX.length() + DIGITS;
-        boolean isValid = id.length() > start
-                && id.length() <= start + DIGITS
-                && id.chars().skip(start).allMatch(HexFormat::isHexDigit);
-        return isValid ? HexFormat.fromHexDigitsToLong(id, start, id.length()) : 0;
+        return Ids.numberOf(PREFIX, id);
     }
 }

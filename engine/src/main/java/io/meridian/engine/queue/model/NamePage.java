@@ -9,7 +9,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * One read's share of a list that is ordered by name.
+ * The part of a list, ordered by name, that one read returns.
+ *
+ * <p>Each operation copies it into a record of its own, because a codec cannot resolve a type variable.
  *
  * @param next the name after which the list continues; empty at its end
  */

@@ -7,13 +7,13 @@ import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.Ids;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.schedule.Schedule.Last;
 import io.meridian.engine.queue.schedule.Schedule.Next;
 import io.meridian.engine.queue.schedule.Schedule.Template;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,9 +54,7 @@ public final class ScheduleOperations {
                 var _ = queue.fifoQueues().findOrCreate(spec.queue());
             }
             long revision = queue.nextNumber();
-            String name = id.isEmpty()
-                    ? "scd_" + HexFormat.of().toHexDigits(queue.nonceOf(revision)) + Long.toHexString(revision)
-                    : id;
+            String name = id.isEmpty() ? Ids.of("scd_", queue.nonceOf(revision), revision) : id;
             Schedules schedules = new Schedules(queue);
             Optional<Schedule> old = schedules.find(name);
             old.ifPresent(schedules::remove);
