@@ -69,7 +69,10 @@ public interface KeyspaceView {
     KeyOwnership partialOwnership();
 
     /** The generation of the database's layout, as far as this group knows. */
-    long generation();
+    default long generation() {
+        KeyOwnership known = ownershipOf(database());
+        return known == null ? 0 : known.layout().generation();
+    }
 
     /**
      * The group's feature level. The effects of writes and the replies of transactions may depend on it, but never on

@@ -143,12 +143,6 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         return keys.partialOwnership(database);
     }
 
-    @Override
-    public long generation() {
-        KeyOwnership known = keys.auxiliary().ownerships().all().get(database);
-        return known == null ? 0 : known.layout().generation();
-    }
-
     /** Throws unless this is the database's main group, which has its users. */
     final void requireMain() {
         requireNotDropped();
