@@ -2,6 +2,7 @@
 package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.Publisher;
@@ -25,6 +26,9 @@ final class Entries {
     /** Beyond this size of a run's step records, its errors are kept without their responses. */
     private static final int STEP_BYTES_MAX = 4 << 20;
 
+    /** This much of each new message is not reserved, so that ordinary runs continue in a full database. */
+    private static final int UNRESERVED_BYTES = 1 << 10;
+
     private final QueueState queue;
     private final Tables tables;
     private final Runs runs;
@@ -39,6 +43,20 @@ final class Entries {
     static MessageSpec messageOf(MessageSpec options) {
         return options.withTarget(options.target().withHeaders(List.of()))
                 .withCallbacks(Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Reserves the memory of one more message of a run, or throws OOM. Each copies the run's URL, labels and redaction,
+     * which the log entry does not contain.
+     *
+     * @param dataBytes what else is copied for it
+     */
+    void reserveMessage(Run run, long dataBytes) {
+        long bytes =
+                Codec.of(MessageSpec.class).encode(messageOf(run.options())).length() + dataBytes;
+        if (bytes > UNRESERVED_BYTES) {
+            queue.reserve(bytes - UNRESERVED_BYTES);
+        }
     }
 
     /** Appends an entry; throws if the run would become too large. */

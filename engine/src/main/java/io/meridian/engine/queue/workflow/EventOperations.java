@@ -66,8 +66,10 @@ public final class EventOperations {
             for (Waiter waiter : waiters.subList(0, Math.min(count, waiters.size()))) {
                 Optional<Entry> result = new Waits(queue).wake(waiter, Optional.of(data));
                 if (result.isPresent()) {
-                    recipients.add(Recipient.of(
-                            new Runs(queue).get(waiter.run()), waiter.awaited().deadlineMillis(), result));
+                    Run run = new Runs(queue).get(waiter.run());
+                    // The log entry accounts for the first copy of the data.
+                    new Entries(queue).reserveMessage(run, recipients.isEmpty() ? 0 : data.length());
+                    recipients.add(Recipient.of(run, waiter.awaited().deadlineMillis(), result));
                 }
             }
             return new Notified(recipients, waiters.size() > count ? until : 0);

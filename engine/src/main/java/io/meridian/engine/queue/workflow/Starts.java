@@ -190,6 +190,7 @@ final class Starts {
             if (invocation.isPresent()) {
                 entries.save(run, next.with(invocation.get().takenOverBy(run)));
             } else {
+                entries.reserveMessage(run, 0);
                 var _ = entries.deliver(run, entry, delayMillis);
             }
         }

@@ -25,6 +25,9 @@ final class Waits {
     /** Releases the overdue waiters, one each time that it rings. No waiter has its number. */
     private static final Timers.Alarm RELEASE = Timers.Alarm.of(Timers.Kind.WORKFLOW_WAIT, 0);
 
+    /** How often a timeout that waits for memory is tried again. */
+    private static final long POSTPONED_MILLIS = 10_000;
+
     private final QueueState queue;
     private final Tables tables;
     private final Runs runs;
@@ -75,15 +78,30 @@ final class Waits {
         return entries.complete(run, step, json.field("waitTimeout", data.isEmpty()));
     }
 
-    /** In a paused queue a wait stays open, or the restore of an old backup would time it out at once. */
+    /**
+     * In a paused queue a wait stays open, or the restore of an old backup would time it out at once. It also does
+     * while there is no memory for its timeout's message, which can be many times as large as the waiter.
+     */
     void onDeadline(Timers.Alarm alarm) {
         if (alarm.equals(RELEASE)) {
             releaseOverdue();
         } else if (queue.totals().isPaused()) {
             tables.put(WorkflowTables.OVERDUE_WAITERS, Key.of(alarm.number()), waiterOf(alarm));
         } else {
-            var _ = wake(waiterOf(alarm), Optional.empty());
+            timeOutOrPostpone(waiterOf(alarm));
         }
+    }
+
+    private void timeOutOrPostpone(Waiter waiter) {
+        try {
+            WorkflowLimits.requireMemoryToContinue(queue);
+            entries.reserveMessage(runs.get(waiter.run()), 0);
+        } catch (CommandException _) {
+            tables.put(WorkflowTables.OVERDUE_WAITERS, Key.of(waiter.number()), waiter);
+            queue.timers().move(RELEASE, queue.nowMillis(), Timers.coarse(queue.nowMillis() + 1, POSTPONED_MILLIS));
+            return;
+        }
+        var _ = wake(waiter, Optional.empty());
     }
 
     /** Gives one overdue waiter its alarm back, and leaves the others to {@link #RELEASE}. */

@@ -19,8 +19,13 @@ public record WorkflowAction(Optional<Start> start, Optional<Submission> step) {
 
     /** Checks the memory itself, since a full database still accepts steps. */
     public Receipt apply(QueueState queue) {
-        return step.isPresent()
-                ? new Submissions(queue).submit(step.get(), start)
-                : new Starts(queue).trigger(start.orElseThrow());
+        if (step.isEmpty()) {
+            return new Starts(queue).trigger(start.orElseThrow());
+        }
+        Receipt receipt = new Submissions(queue).submit(step.get(), start);
+        if (!receipt.isDuplicate()) {
+            new Runs(queue).latest(step.get().runId()).ifPresent(run -> new Entries(queue).reserveMessage(run, 0));
+        }
+        return receipt;
     }
 }

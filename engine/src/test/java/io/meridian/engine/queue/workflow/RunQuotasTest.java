@@ -13,6 +13,7 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,76 @@ class RunQuotasTest {
             assertThat(delivery.message().spec().target().headers().contains(header))
                     .isFalse();
         });
+    }
+
+    /** A run whose every message takes 4 KB, with 40 parallel steps that have been delivered. */
+    private List<Delivery> planWithLongUrl(String id) {
+        Target target = Target.of(TestRuns.URL + "x".repeat(4_000)).withRetries(0, "");
+        Delivery first = runs.begin(id, options("").withTarget(target));
+        runs.plan(id, 1, 40);
+        runs.succeed(first);
+        return runs.drain();
+    }
+
+    private void awaitInAllSteps(String id) {
+        List<Delivery> plans = planWithLongUrl(id);
+        for (int step = 1; step <= plans.size(); step++) {
+            runs.await(id, step, "event", 60_000);
+        }
+        plans.forEach(runs::succeed);
+    }
+
+    @Test
+    void stepsReserveWhatTheyCopyFromTheirRunUnlessThatIsSmall() {
+        var _ = planWithLongUrl("long");
+        var _ = runs.begin("short");
+        queue.redis.precedeWrites(new Section.Budget(0));
+
+        assertThatThrownBy(() -> runs.plan("long", 41, 40)).hasMessageStartingWith("OOM");
+        runs.plan("long", 41, 2);
+        runs.plan("short", 1, 500);
+    }
+
+    @Test
+    void resumingReservesItsMessages() {
+        queue.respond(planWithLongUrl("a").getFirst(), 500);
+        queue.redis.precedeWrites(new Section.Budget(1_000));
+
+        assertThatThrownBy(() -> runs.revive("a", true)).hasMessageStartingWith("OOM");
+    }
+
+    @Test
+    void notifyingReservesTheCopiesOfItsData() {
+        var _ = runs.begin("a");
+        runs.plan("a", 1, 20);
+        for (int step = 1; step <= 20; step++) {
+            runs.await("a", step, "event", 60_000);
+        }
+        queue.redis.precedeWrites(new Section.Budget(0));
+
+        assertThatThrownBy(() -> queue.run(new EventOperations.NotifyWaiters("event", Bytes.of(LARGE), 0)))
+                .hasMessageStartingWith("OOM");
+        assertThat(queue.run(new EventOperations.NotifyWaiters("event", Bytes.of("small"), 0))
+                        .recipients())
+                .hasSize(20);
+    }
+
+    @Test
+    void timeoutsWaitForMemory() {
+        awaitInAllSteps("a");
+        overdraw();
+        queue.redis.pass(60_000);
+        assertThat(runs.drain()).isEmpty();
+        assertThat(runs.view("a").entries()).isEqualTo(41);
+
+        queue.redis.precedeWrites(new Section.Budget(0));
+        queue.redis.pass(10_000);
+        var _ = runs.drain();
+        assertThat(runs.view("a").entries()).isBetween(42, 80);
+
+        freeMemory();
+        var _ = runs.drain();
+        assertThat(runs.view("a").entries()).isEqualTo(81);
     }
 
     @Test
