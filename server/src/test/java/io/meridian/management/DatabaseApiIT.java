@@ -389,7 +389,12 @@ final class DatabaseApiIT {
         Program.Result created = meridian("create", label, "--plan=free", "--limit=maxmemory=64MiB", "--eviction");
         assertThat(created.status()).isZero();
         assertThat(created.output().lines().map(line -> line.substring(0, line.indexOf('='))))
-                .containsExactly("UPSTASH_REDIS_REST_URL", "UPSTASH_REDIS_REST_TOKEN", "REDIS_URL");
+                .containsExactly(
+                        "UPSTASH_REDIS_REST_URL",
+                        "UPSTASH_REDIS_REST_TOKEN",
+                        "REDIS_URL",
+                        "QSTASH_URL",
+                        "QSTASH_TOKEN");
         JsonNode database = alice.get("/v2/redis/databases?credentials=show&search=pwned")
                 .ok()
                 .get(0);
@@ -401,6 +406,21 @@ final class DatabaseApiIT {
         assertThat(database.at("/limits/memory_bytes").asLong()).isEqualTo(64 << 20);
         assertThat(database.get("eviction").asBoolean()).isTrue();
         assertThat(meridian("show", label)).isEqualTo(created);
+        JsonNode queue = alice.get("/v2/qstash/user/" + idOf(database)).ok();
+        assertThat(created.output())
+                .endsWith("QSTASH_URL=%s\nQSTASH_TOKEN=%s\n"
+                        .formatted(
+                                queue.get("qstash_url").asText(),
+                                queue.get("token").asText()));
+        String withKeys = meridian("show", label, "--queue-keys").output();
+        JsonNode keys = alice.get("/v2/redis/database/" + idOf(database) + "/qstash/v2/keys")
+                .ok();
+        assertThat(withKeys)
+                .isEqualTo(created.output()
+                        + "QSTASH_CURRENT_SIGNING_KEY=%s\nQSTASH_NEXT_SIGNING_KEY=%s\n"
+                                .formatted(
+                                        keys.get("current").asText(),
+                                        keys.get("next").asText()));
 
         assertThat(meridian("update", label, "--name=cli", "--no-eviction", "--consistency=linearizable")
                         .output())

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.server.node.ExitCode;
 import io.meridian.server.node.StartException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -120,9 +121,17 @@ public final class DatabaseCommand implements Runnable {
         @Parameters(paramLabel = "DATABASE", description = NAME_OR_ID)
         private String database = "";
 
+        @Option(names = "--queue-keys", description = "Also prints the queue's signing keys. This wakes the database.")
+        private boolean showsQueueKeys;
+
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
-            return api.get(DATABASE + "/" + api.idOf(database));
+            String path = DATABASE + "/" + api.idOf(database);
+            JsonNode shown = api.get(path);
+            if (showsQueueKeys && shown instanceof ObjectNode fields) {
+                fields.set(DatabasePrinter.QUEUE_KEYS, api.get(path + "/qstash/v2/keys"));
+            }
+            return shown;
         }
     }
 
@@ -166,13 +175,15 @@ public final class DatabaseCommand implements Runnable {
 
         @Override
         JsonNode execute(ApiClient api) throws StartException, InterruptedException {
+            String id = api.idOf(database);
             try {
-                return api.send("POST", "/v2/redis/reset-password/" + api.idOf(database), null);
+                return api.send("POST", "/v2/redis/reset-password/" + id, null);
             } catch (StartException failed) {
                 // After an unknown outcome, the old tokens may no longer work.
                 JsonNode token = api.lastError().path("rest_token");
                 if (token.isTextual()) {
                     out().println("UPSTASH_REDIS_REST_TOKEN=" + Terminal.printable(token.asText()));
+                    out().println(DatabasePrinter.queueToken(id.toLowerCase(Locale.ROOT), token.asText()));
                     out().flush();
                 }
                 throw failed;

@@ -2,6 +2,7 @@
 package io.meridian.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.queue.common.QueueToken;
 import io.meridian.server.config.PlanSettings;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -12,6 +13,9 @@ import java.util.stream.IntStream;
 
 /** Prints databases from the management API. */
 final class DatabasePrinter {
+    /** The field that {@code show --queue-keys} adds to a database. */
+    static final String QUEUE_KEYS = "queue_signing_keys";
+
     private DatabasePrinter() {}
 
     static void table(JsonNode databases, PrintWriter out) {
@@ -99,6 +103,30 @@ final class DatabasePrinter {
             out.println(Terminal.assignment(
                     "SIGNING_KEY", database.path(prefix + "signing_key").asText()));
         }
+        queueEnvironment(database, out, err);
+    }
+
+    private static void queueEnvironment(JsonNode database, PrintWriter out, PrintWriter err) {
+        out.println(Terminal.assignment("QSTASH_URL", database.path("rest_url").asText()));
+        String token = database.path("rest_token").asText();
+        // Only the configuration has the user id of a configured database.
+        if (!token.isEmpty() && !database.path("configured").asBoolean()) {
+            out.println(queueToken(database.path("database_id").asText(), token));
+        }
+        JsonNode keys = database.path(QUEUE_KEYS);
+        if (keys.isObject()) {
+            out.println(Terminal.assignment(
+                    "QSTASH_CURRENT_SIGNING_KEY", keys.path("current").asText()));
+            out.println(Terminal.assignment(
+                    "QSTASH_NEXT_SIGNING_KEY", keys.path("next").asText()));
+        } else if (!token.isEmpty()) {
+            err.println("The queue's receivers also need its signing keys: 'database show --queue-keys' prints them.");
+        }
+    }
+
+    /** The line with a managed database's token in QStash's form. Base64 needs no quotes, which Docker would keep. */
+    static String queueToken(String databaseId, String token) {
+        return "QSTASH_TOKEN=" + new QueueToken(databaseId, token).text();
     }
 
     private static void line(PrintWriter out, String name, String value) {
