@@ -11,8 +11,9 @@ if (!process.env.QSTASH_URL) {
   process.exit(2);
 }
 
-const url = process.env.UPSTASH_REDIS_REST_URL ?? process.env.QSTASH_URL;
-const token = process.env.UPSTASH_REDIS_REST_TOKEN ?? "demo-token";
+// A job commits with its order, so the keys must be in the queue's database.
+const url = process.env.QSTASH_URL;
+const token = redisTokenIn(process.env.QSTASH_TOKEN ?? "");
 const redis = new Redis({ url, token });
 const queue = new Client();
 const workflows = new WorkflowClient({});
@@ -32,6 +33,19 @@ const origin = await listen({
 // With its own id, the schedule is replaced at each start and not added again.
 await queue.schedules.create({ scheduleId: "shop-report", destination: `${origin}/jobs/report`, cron: "@every 2s" });
 console.log(origin);
+
+/**
+ * A token in QStash's form is base64 of JSON, and contains the database's token. Any other is that token itself.
+ * @param {string} queueToken
+ * @returns {string}
+ */
+function redisTokenIn(queueToken) {
+  try {
+    return JSON.parse(atob(queueToken)).Password ?? queueToken;
+  } catch {
+    return queueToken;
+  }
+}
 
 /**
  * Stores an order together with its job: a crash cannot leave one without the other.
@@ -74,6 +88,7 @@ function signed(job) {
     const body = await request.text();
     const signature = request.headers.get("Upstash-Signature") ?? "";
     if (!(await receiver.verify({ signature, body, url: request.url }).catch(() => false))) {
+      console.error(`Rejected ${request.url}: invalid signature. Are the QSTASH_ signing keys this database's?`);
       return new Response("Invalid signature\n", { status: 401 });
     }
     await job(body);

@@ -4,6 +4,7 @@ package io.meridian.server.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.queue.QueueClient;
+import io.meridian.queue.common.QueueToken;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -313,11 +314,14 @@ final class ExamplesIT {
         QueueClient queue = new QueueClient(CLUSTER.get().restUrl("eu-1"), LocalCluster.token("us"), "");
         Map<String, String> environment = new HashMap<>(environmentFor("eu-1"));
         environment.putAll(queue.environment());
+        environment.put("QSTASH_TOKEN", new QueueToken("default", LocalCluster.token("us")).text());
+        environment.put("UPSTASH_REDIS_REST_TOKEN", "the-token-of-another-database");
         try (Server shop = Server.start(node(), environment, example("jobs/shop.js"))) {
             String order = shop.url() + "/orders?id=17";
             Supplier<String> state = () -> web.get(order).body();
             assertThat(web.send("POST", shop.url() + "/jobs/charge", "18").statusCode())
                     .isEqualTo(401);
+            shop.process().awaitLine(line -> line.contains("invalid signature"));
             for (int i = 0; i < 2; i++) {
                 assertThat(web.send("POST", order, "tea").statusCode()).isEqualTo(202);
             }
