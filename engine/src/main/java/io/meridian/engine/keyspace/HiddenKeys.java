@@ -139,6 +139,11 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public long memoryBytes() {
+        return table().memoryBytes();
+    }
+
+    @Override
     public boolean isFull() {
         return version != 0 && group.budget().isExhausted();
     }

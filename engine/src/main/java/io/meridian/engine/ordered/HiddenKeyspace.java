@@ -43,6 +43,9 @@ public interface HiddenKeyspace {
     /** A number that differs between databases and between log entries, and is the same on every replica. */
     long seed();
 
+    /** What these keys add to the database's memory. It is a running sum, and the same on every replica. */
+    long memoryBytes();
+
     /** Whether the database has reached its memory limit, so that new data must be refused. */
     boolean isFull();
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.gateway;
 
+import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.http.HttpException;
@@ -86,9 +88,26 @@ final class SessionCall implements QueueCall {
         HttpException error = new QueueFailures(
                         session.access().definition().quota(), limits().messagesPerDay(), nowMillis())
                 .toHttp(failure, hasWritten && progress.isEmpty());
-        return progress.isEmpty()
+        String details =
+                (progress.isEmpty() ? "" : "; " + progress) + (failure.kind() == FailureKind.OOM ? memoryUse() : "");
+        return details.isEmpty()
                 ? error
-                : new HttpException(error.status(), error.getMessage() + "; " + progress, error.headers());
+                : new HttpException(error.status(), error.getMessage() + details, error.headers());
+    }
+
+    /** What the queue holds, which no Redis command frees. Empty if the caller may not read that, or the read fails. */
+    private String memoryUse() {
+        if (session.isGuest() || !rights.allows(session.access(), QueueEndpoint.Right.READ)) {
+            return "";
+        }
+        try {
+            ReadOverview.Overview overview = run(new ReadOverview());
+            return " The database's queue holds " + overview.memoryBytes() + " bytes, with "
+                    + overview.totals().unfinished() + " unfinished messages and "
+                    + overview.totals().allDeadLetters() + " dead letters";
+        } catch (CommandException _) {
+            return "";
+        }
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class OverviewEndpoint {
                 .put("active", totals.active())
                 .put("deadLetters", totals.allDeadLetters())
                 .put("deadRuns", totals.deadRuns())
+                .put("memoryBytes", overview.memoryBytes())
                 .put("logBytes", totals.logBytes())
                 .put("paused", totals.isPaused());
         json.set("limits", jsonOf(call.limits()));

@@ -10,8 +10,8 @@ import java.util.List;
 
 /** Reads a queue's counters. */
 public record ReadOverview() implements QueueOperation.Read<ReadOverview.Overview> {
-    /** The current totals, and the days on which something happened, oldest first. */
-    public record Overview(Totals.Stored totals, List<Day> days) {}
+    /** The current totals, the days on which something happened, oldest first, and the memory of the whole queue. */
+    public record Overview(Totals.Stored totals, List<Day> days, long memoryBytes) {}
 
     /** The counts of one day, in UTC. */
     public record Day(long epochDay, DailyCounts counts) {}
@@ -21,6 +21,7 @@ public record ReadOverview() implements QueueOperation.Read<ReadOverview.Overvie
         QueueUsage usage = queue.totals().usage();
         return new Overview(
                 queue.totals().current(),
-                usage.days().mapToObj(day -> new Day(day, usage.on(day))).toList());
+                usage.days().mapToObj(day -> new Day(day, usage.on(day))).toList(),
+                queue.tables().memoryBytes());
     }
 }
