@@ -87,6 +87,8 @@ public final class Routes {
         throw allowed.isEmpty()
                 ? new HttpException(HttpResponseStatus.NOT_FOUND, "not found")
                 : new HttpException(
-                        HttpResponseStatus.METHOD_NOT_ALLOWED, "method not allowed", Map.of("allow", allowed));
+                        HttpResponseStatus.METHOD_NOT_ALLOWED,
+                        "method not allowed: use " + allowed,
+                        Map.of("allow", allowed));
     }
 }

@@ -7,6 +7,7 @@ import io.meridian.http.Call;
 import io.meridian.http.Request;
 import io.meridian.http.RequestTarget;
 import io.meridian.http.Route;
+import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.message.RestRequest;
@@ -82,13 +83,18 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
 
     private static Access open(Caller.Token token, ClientOrigin origin, RestConnection connection, AccessLookup tokens)
             throws RestException {
-        Access access =
-                tokens.access(token.secret()).orElseThrow(() -> RequestSettings.unauthorized(origin, connection));
-        RequestSettings.checkOrigin(access, origin, connection);
+        Access access;
+        try {
+            access = tokens.access(token.secret()).orElseThrow(() -> RequestSettings.unauthorized(origin, connection));
+            RequestSettings.checkOrigin(access, origin, connection);
+        } catch (RestException refused) {
+            // The usual text links to a page about Redis tokens.
+            throw refused.line().equals(RestErrors.UNAUTHORIZED.line())
+                    ? new RestException(refused.status(), RestErrors.QUEUE_UNAUTHORIZED)
+                    : refused;
+        }
         if (!token.isMeant().test(access.definition())) {
-            throw new RestException(
-                    HttpResponseStatus.UNAUTHORIZED,
-                    "WRONGPASS the token names another database than the one it opens");
+            throw new RestException(HttpResponseStatus.UNAUTHORIZED, RestErrors.WRONG_USER_ID);
         }
         if (access.isProvisional()) {
             throw new CommandException(RouterErrors.LOOKUP_PENDING);

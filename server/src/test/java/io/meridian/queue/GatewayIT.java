@@ -54,12 +54,15 @@ final class GatewayIT {
 
     @Test
     void unknownRoutesAreJsonErrorsForThoseWhoHaveAToken() {
-        queue.client().get("/v2/nothing").fails(404, "not found");
+        queue.client().get("/v2/nothing").fails(404, "not found: the queue has no route /v2/nothing");
+        queue.client().get("/" + DLQ).fails(404, "remove the slash at the end of QSTASH_URL");
+        queue.client().get(publishPath()).fails(405, "use POST");
+        management("root").post(publishPath(), "Hello").fails(404, "REST port");
         Answer wrongMethod = queue.client().send("PATCH", KEYS, "{}");
         wrongMethod.fails(405, "method not allowed");
         assertThat(wrongMethod.headers().firstValue("allow")).hasValue("GET, HEAD");
         for (String token : List.of("", "wrong", new QueueToken(queue.tenant().uuid(), "wrong").text())) {
-            queue.client().withToken(token).get("/v2/nothing").fails(401, "invalid or missing auth token");
+            queue.client().withToken(token).get("/v2/nothing").fails(401, "docs/queue.md");
         }
     }
 
@@ -111,7 +114,7 @@ final class GatewayIT {
             queue.client()
                     .withToken(new QueueToken(userId, queue.tenant().token()).text())
                     .get(KEYS)
-                    .fails(401, "names another database");
+                    .fails(401, "UserID must be the database_id");
         }
     }
 
@@ -190,7 +193,14 @@ final class GatewayIT {
     @Tag("long")
     void aFullDatabaseRefusesMessagesButCanBeEmptied() {
         change("'limits':{'memory_bytes':1048576}");
-        publishUntil(status -> status != 200, "x".repeat(100_000)).fails(429, "OOM");
+        Answer refused = publishUntil(status -> status != 200, "x".repeat(100_000));
+        refused.fails(429, "OOM");
+        JsonNode overview = queue.client().get("/v2/meridian/overview").ok();
+        assertThat(overview.get("memoryBytes").asLong()).isGreaterThan(900_000);
+        refused.fails(
+                429,
+                "queue holds %s bytes, with %s unfinished messages and 0 dead letters"
+                        .formatted(overview.get("memoryBytes"), overview.get("backlog")));
         assertThat(queue.client().delete("/v2/messages").ok().get("cancelled").asInt())
                 .isPositive();
         publishUntil(status -> status == 200, "x").ok();

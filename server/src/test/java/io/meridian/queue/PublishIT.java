@@ -47,6 +47,8 @@ final class PublishIT {
                 Upstash-Delay | 2y | 412 | quota maxDelay exceeded
                 Upstash-Not-Before | tomorrow | 400 | invalid Upstash-Not-Before
                 Upstash-Not-Before | 99999999999999 | 412 | quota maxDelay exceeded
+                Upstash-Not-Before | 1796837329014 | 412 | Upstash-Not-Before is in Unix seconds
+                Upstash-Retry-Delay | 5s | 400 | invalid Upstash-Retry-Delay: expected an operator at position 2; it takes milliseconds
                 Upstash-Timeout | soon | 400 | invalid Upstash-Timeout
                 Upstash-Method | CONNECT | 400 | invalid method
                 Upstash-Retries | -1 | 400 | invalid Upstash-Retries

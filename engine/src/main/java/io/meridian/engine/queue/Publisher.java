@@ -15,11 +15,15 @@ import io.meridian.engine.queue.model.UrlGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Accepts new messages: checks the quotas, expands URL groups and drops duplicates. */
 public final class Publisher {
     /** How much one operation may copy for URL groups. The other databases of the Raft group wait meanwhile. */
     public static final long FAN_OUT_BYTES_MAX = 64 << 20;
+
+    /** Unix milliseconds that are read as seconds give a longer delay than this. */
+    private static final long WRONG_UNIT_DELAY_MILLIS = TimeUnit.DAYS.toMillis(1_000 * 365);
 
     private static final long EXPIRY_STEP_MILLIS = 10_000;
 
@@ -153,14 +157,24 @@ public final class Publisher {
     public void checkQuotas(Target target, long delayMillis) {
         QueueLimits limits = queue.limits();
         requireAtMost("maxRetries", target.retries(), limits.retries());
-        requireAtMost("maxDelay", Math.ceilDiv(delayMillis, 1_000), Math.ceilDiv(limits.delayMillis(), 1_000));
+        requireAtMost(
+                "maxDelay",
+                Math.ceilDiv(delayMillis, 1_000),
+                Math.ceilDiv(limits.delayMillis(), 1_000),
+                delayMillis > WRONG_UNIT_DELAY_MILLIS
+                        ? " seconds (Upstash-Not-Before is in Unix seconds)"
+                        : " seconds");
     }
 
     /** Throws QStash's error for a quota. */
     public static void requireAtMost(String quota, long value, long limit) {
+        requireAtMost(quota, value, limit, "");
+    }
+
+    private static void requireAtMost(String quota, long value, long limit, String suffix) {
         if (value > limit) {
             throw QueueError.PRECONDITION.because(
-                    "quota " + quota + " exceeded, current limit: " + limit + ", got: " + value);
+                    "quota " + quota + " exceeded, current limit: " + limit + ", got: " + value + suffix);
         }
     }
 }

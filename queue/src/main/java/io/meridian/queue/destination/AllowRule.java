@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
  * @param isLoopback whether the rule's addresses are all on the local host
  */
 record AllowRule(AddressList addresses, String name, boolean isLoopback, int firstPort, int lastPort) {
+    private static final String EXPECTED =
+            "expected an address, a CIDR block or a host name, with an optional port and no scheme";
+    private static final Pattern BLOCK = Pattern.compile("[0-9a-f.:]+/[0-9]+");
     private static final int LOOPBACK_PREFIX_BITS = 8;
     private static final int PORT_MAX = 65_535;
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
@@ -22,6 +25,9 @@ record AllowRule(AddressList addresses, String name, boolean isLoopback, int fir
 
     /** Parses {@code HOST}, {@code HOST:PORT} or {@code HOST:FIRST-LAST}. IPv6 needs brackets before a port. */
     static AllowRule parse(String rule) {
+        if (rule.contains("://")) {
+            throw new IllegalArgumentException(EXPECTED);
+        }
         String text = rule.toLowerCase(Locale.ROOT);
         int colon = text.lastIndexOf(':');
         boolean hasPorts = colon > 0 && (text.charAt(colon - 1) == ']' || text.indexOf(':') == colon);
@@ -42,8 +48,16 @@ record AllowRule(AddressList addresses, String name, boolean isLoopback, int fir
             return new AllowRule(AddressList.EMPTY, name, false, first, last);
         }
         String block = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-        AddressList addresses = AddressList.parse(List.of(block));
-        return new AllowRule(addresses, "", isLoopback(block), first, last);
+        return new AllowRule(addressesOf(block), "", isLoopback(block), first, last);
+    }
+
+    private static AddressList addressesOf(String block) {
+        try {
+            return AddressList.parse(List.of(block));
+        } catch (IllegalArgumentException invalid) {
+            // Only a block that is almost right is explained better by the list's own error.
+            throw BLOCK.matcher(block).matches() ? invalid : new IllegalArgumentException(EXPECTED, invalid);
+        }
     }
 
     private static int port(String text) {

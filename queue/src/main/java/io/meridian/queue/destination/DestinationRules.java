@@ -93,7 +93,7 @@ public final class DestinationRules {
     public String refusal(Destination destination) {
         return "destination " + destination.authority() + " is not allowed: this database may send only to "
                 + (allowsPublic ? "public addresses and to " : "")
-                + "the destinations that the operator has allowed, and never to the cluster's own ports";
+                + "the destinations in queue.destinations.allow, and never to the cluster's own ports";
     }
 
     private boolean isOpen(Destination destination, InetAddress address, ClusterPorts cluster) {

@@ -40,6 +40,8 @@ public final class QueueGateway {
             .withHeader("access-control-allow-methods", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS")
             .withHeader("access-control-allow-headers", "authorization, content-type, *");
 
+    private static final int QUOTED_PATH_CHARS_MAX = 40;
+
     private final Backend backend;
     private final IdentityHashMap<Route, QueueEndpoint> endpoints = new IdentityHashMap<>();
     private final Routes routes;
@@ -89,9 +91,10 @@ public final class QueueGateway {
         return Objects.requireNonNull(endpoints.get(route));
     }
 
-    /** Whether a raw path belongs to the queue. */
+    /** Whether a raw path belongs to the queue. That includes a doubled first slash, so that the error can name it. */
     public static boolean serves(String path) {
-        return path.startsWith("/v2/") || path.startsWith("/v1/");
+        int start = path.startsWith("//") ? 1 : 0;
+        return path.startsWith("/v2/", start) || path.startsWith("/v1/", start);
     }
 
     /** Reads a request's head. Throws CommandException if this node cannot decide yet. */
@@ -126,7 +129,7 @@ public final class QueueGateway {
 
     /** Starts the endpoint of an authenticated request. */
     public CompletionStage<Response> handle(Request received, RequestSession session) {
-        Routes.Match match = routes.require(received.method(), received.rawPath());
+        Routes.Match match = requireRoute(received);
         QueueEndpoint endpoint = endpointOf(match.route());
         Request request = RequestToken.without(received, match.rawParameters(), !session.isGuest());
         if (session.isGuest() != (endpoint.right() == Right.WEBHOOK)) {
@@ -147,6 +150,21 @@ public final class QueueGateway {
                     }
                 },
                 task -> threads.newThread(task).start());
+    }
+
+    private Routes.Match requireRoute(Request request) {
+        String path = request.rawPath();
+        try {
+            return routes.require(request.method(), path);
+        } catch (HttpException missed) {
+            if (!missed.status().equals(HttpResponseStatus.NOT_FOUND)) {
+                throw missed;
+            }
+            String quoted =
+                    path.length() > QUOTED_PATH_CHARS_MAX ? path.substring(0, QUOTED_PATH_CHARS_MAX) + "..." : path;
+            String hint = path.startsWith("//") ? "; remove the slash at the end of QSTASH_URL" : "";
+            throw new HttpException(missed.status(), "not found: the queue has no route " + quoted + hint);
+        }
     }
 
     private Response run(QueueEndpoint endpoint, Request request, RequestSession session, HandlerBudget.Permit permit) {

@@ -134,7 +134,7 @@ public final class MessageOptions {
                 .filter(header -> !ForwardedHeaders.isTransport(header.name()))
                 .toList();
         Optional<String> retryDelay = find(prefix + "Retry-Delay");
-        retryDelay.ifPresent(RetryDelay::parse);
+        retryDelay.ifPresent(text -> RetryDelay.parse(prefix + "Retry-Delay", text));
         return new Target(
                 base.url(),
                 find(prefix + "Method").map(Target::methodOf).orElse(base.method()),

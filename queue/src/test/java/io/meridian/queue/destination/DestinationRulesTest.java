@@ -134,6 +134,17 @@ final class DestinationRulesTest {
         }
     }
 
+    @Test
+    void errorsSayWhatToConfigure() {
+        for (String rule : List.of("*", "http://localhost", "http://localhost:3000")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> rules(rule))
+                    .withMessageEndingWith("or a host name, with an optional port and no scheme");
+        }
+        assertThat(rules().refusalOf("http://127.0.0.1:3000", ClusterPorts.NONE).orElseThrow())
+                .contains("queue.destinations.allow");
+    }
+
     private static DestinationRules rules(String... texts) {
         return DestinationRules.parse(List.of(texts));
     }

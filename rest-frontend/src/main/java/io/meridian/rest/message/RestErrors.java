@@ -14,6 +14,12 @@ public final class RestErrors {
     public static final Reply.Failure ACCESS_CHANGED = FailureKind.TRYAGAIN.failure(
             "the database's tokens, users or allow-list changed during the request: send it again");
 
+    public static final String QUEUE_UNAUTHORIZED =
+            "WRONGPASS invalid or missing auth token. Send a token of the database as 'Authorization: Bearer TOKEN'; see docs/queue.md of Meridian";
+    /** It does not quote the right id, which is a secret from those who have only a public token. */
+    public static final String WRONG_USER_ID = "WRONGPASS the token names another database than the one it opens: its"
+            + " UserID must be the database_id of a managed database, or the name or queue.user-id of a configured one";
+
     public static final String NEEDS_SIGNATURE = "NOAUTH this database accepts only signed REST requests";
     public static final String NULL_ARGUMENT = "ERR null args are not supported";
     public static final String NOT_BASE64 =

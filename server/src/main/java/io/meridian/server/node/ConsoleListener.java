@@ -125,7 +125,10 @@ final class ConsoleListener implements AutoCloseable {
         endpoints.addAll(new BillingEndpoints(
                         api.lookup(), usage.reader(), usage.statistics(), usage.statements(), usage.prices())
                 .all());
-        Routes routes = ConsoleSite.bundled().routes().and(api.routes(endpoints, Version.text()));
+        Routes routes = ConsoleSite.bundled()
+                .routes()
+                .and(api.routes(endpoints, Version.text()))
+                .and(MisdirectedPublishes.ROUTES);
         this.listener = HttpListener.start(address.host(), address.port(), routes, options());
         serving.closeLast(listener);
     }

@@ -81,7 +81,7 @@ final class PublishArgs {
             retries = Names.countOf("RETRIES", next(options));
         } else if (options.take("RETRYDELAY")) {
             retryDelay = next(options);
-            var _ = RetryDelay.parse(retryDelay);
+            var _ = RetryDelay.parse("RETRYDELAY", retryDelay);
         } else if (options.take("DEDUP")) {
             deduplicationId = Names.requireId("DEDUP id", next(options));
         } else if (options.take("DEDUPWINDOW")) {

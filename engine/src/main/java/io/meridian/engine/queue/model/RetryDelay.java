@@ -23,6 +23,7 @@ public final class RetryDelay {
     static final int LENGTH_MAX = 512;
     static final int DEPTH_MAX = 16;
 
+    private static final String DEFAULT_NAME = "retry delay";
     private static final Pattern NUMBER = Pattern.compile("(?:[0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?");
     private static final Pattern NAME = Pattern.compile("[A-Za-z]+");
 
@@ -34,10 +35,15 @@ public final class RetryDelay {
 
     /** Checks an expression, or throws {@link QueueError#INVALID}. */
     public static RetryDelay parse(String text) {
+        return parse(DEFAULT_NAME, text);
+    }
+
+    /** Like {@link #parse(String)}, with the name of the option for the error. */
+    public static RetryDelay parse(String what, String text) {
         if (text.length() > LENGTH_MAX) {
-            throw invalid("it is longer than " + LENGTH_MAX + " characters");
+            throw invalid(what, "it is longer than " + LENGTH_MAX + " characters");
         }
-        var _ = new Evaluation(text, 0).run();
+        var _ = new Evaluation(what, text, 0).run();
         return new RetryDelay(text);
     }
 
@@ -58,7 +64,7 @@ public final class RetryDelay {
      * @param retried 0 for the first retry
      */
     public OptionalLong millisFor(int retried) {
-        double millis = new Evaluation(text, retried).run();
+        double millis = new Evaluation(DEFAULT_NAME, text, retried).run();
         return Double.isNaN(millis) ? OptionalLong.empty() : OptionalLong.of(clamp(millis));
     }
 
@@ -66,17 +72,20 @@ public final class RetryDelay {
         return Math.clamp(Math.round(millis), 0, MILLIS_MAX);
     }
 
-    private static CommandException invalid(String reason) {
-        return QueueError.INVALID.because("invalid retry delay: " + reason);
+    private static CommandException invalid(String what, String reason) {
+        return QueueError.INVALID.because(
+                "invalid " + what + ": " + reason + "; it takes milliseconds, such as 5000 or pow(2, retried) * 1000");
     }
 
     /** Evaluates while it parses. The grammar has no conditions, so every run finds the same errors. */
     private static final class Evaluation {
+        private final String what;
         private final String text;
         private final int retried;
         private int at;
 
-        Evaluation(String text, int retried) {
+        Evaluation(String what, String text, int retried) {
+            this.what = what;
             this.text = text;
             this.retried = retried;
         }
@@ -119,7 +128,7 @@ public final class RetryDelay {
 
         private double factor(int depth) {
             if (depth > DEPTH_MAX) {
-                throw invalid("it is nested more than " + DEPTH_MAX + " deep");
+                throw invalid(what, "it is nested more than " + DEPTH_MAX + " deep");
             }
             if (take('-')) {
                 return -factor(depth + 1);
@@ -145,7 +154,7 @@ public final class RetryDelay {
 
         private double call(String function, int depth) {
             if (!take('(')) {
-                throw invalid("unknown variable '" + function + "'; the only one is 'retried'");
+                throw invalid(what, "unknown variable '" + function + "'; the only one is 'retried'");
             }
             double first = sum(depth);
             double value =
@@ -161,7 +170,7 @@ public final class RetryDelay {
                             yield StrictMath.pow(first, sum(depth));
                         }
                         case "min", "max" -> extreme(function.equals("min"), first, depth);
-                        default -> throw invalid("unknown function '" + function + "'");
+                        default -> throw invalid(what, "unknown function '" + function + "'");
                     };
             require(')');
             return value;
@@ -198,8 +207,8 @@ public final class RetryDelay {
             }
         }
 
-        private CommandException expected(String what) {
-            return invalid("expected " + what + " at position " + (at + 1));
+        private CommandException expected(String part) {
+            return invalid(what, "expected " + part + " at position " + (at + 1));
         }
     }
 }
