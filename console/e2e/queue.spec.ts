@@ -42,6 +42,12 @@ test("a failed run shows its error, and resumes with its results @long", async (
   await page.getByRole("link", { name: "wfr_order-17" }).click();
   await expect(title(page)).toContainText("Failed");
   await expect(page.getByRole("group", { name: "Error" })).toContainText("no courier");
+  await expect(page.getByRole("group", { name: "Error" })).not.toContainText("\\n");
+  await section(page, "Overview");
+  await expect(page.locator(".stat", { hasText: "Failed runs" })).toContainText("Failed runs1");
+  await expect(page.locator(".stat", { hasText: "Memory" })).toContainText(/KiBof the database’s \d/);
+  await screenshots(page, "queue-failed-overview");
+  await page.goBack();
 
   isBroken = false;
   await press(page, "Resume run");
@@ -49,6 +55,18 @@ test("a failed run shows its error, and resumes with its results @long", async (
   await expect(page.getByRole("group", { name: "Result of the run" })).toContainText("shipped");
   await expect(page.getByRole("list", { name: "Steps" }).getByRole("button")).toHaveText([/init/, /charge/, /ship/]);
   expect(charges).toBe(1);
+});
+
+test("a failing message shows that it retries, and why @long", async ({ page, queue }) => {
+  queue.on("/hang", () => new Promise<Response>(() => undefined));
+  await queue.client.publish({ url: queue.url("/hang"), timeout: "1s", retryDelay: "3600000" });
+  await queue.open("messages");
+  await expect(rows(page, "Messages")).toHaveText([/Retrying/]);
+  await section(page, "Log");
+  await expect(rows(page, "Log").filter({ hasText: "No response" }).first()).toContainText(
+    /No response.*(time|within)/,
+  );
+  await screenshots(page, "queue-log");
 });
 
 test("the timeline shows every kind of step @long", async ({ page, queue }) => {

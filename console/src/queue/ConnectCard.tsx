@@ -67,7 +67,7 @@ function RotateButton({ keys }: { keys: SigningKeys }): ReactNode {
 }
 
 export function ConnectCard(): ReactNode {
-  const { rest_url: url, requires_signature: isSigned } = useDatabase();
+  const { database_id: id, configured, rest_url: url, requires_signature: isSigned } = useDatabase();
   const { canWriteData } = useCaller();
   const queue = useQueue();
   const { token, isPending } = useToken();
@@ -106,7 +106,8 @@ export function ConnectCard(): ReactNode {
         <div className="field">
           <CodeBlock title=".env" what="the .env file" code={dotEnv(shellWord)} masked={dotEnv(() => MASK)} />
           <p className="field-hint">
-            {token === undefined && "Replace YOUR_TOKEN with a token of this database. "}
+            {token === undefined &&
+              `Replace YOUR_TOKEN with a token of this database. A workflow’s webhooks need it as base64 of {"UserID":"${configured ? "NAME" : id}","Password":"YOUR_TOKEN"}${configured ? ", where NAME is the database’s name or its queue.user-id" : ""}. `}
             {canWriteData
               ? "Receivers verify deliveries with the signing keys."
               : "A read-only token cannot publish, and does not see the signing keys."}

@@ -43,7 +43,7 @@ export function DraftFields({ draft, onChange, children }: DraftFieldsProps): Re
       />
       <div className="grid queue-options">
         <TextField label="Delay" placeholder="Such as 30s or 2h" {...bind("delay")} />
-        <TextField label="Retries" placeholder="Default" inputMode="numeric" {...bind("retries")} />
+        <TextField label="Retries" placeholder="3" inputMode="numeric" {...bind("retries")} />
         <TextField label="FIFO queue" placeholder="None" {...bind("queue")} />
         <TextField label="Label" placeholder="None" {...bind("label")} />
       </div>

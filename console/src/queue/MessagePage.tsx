@@ -10,7 +10,7 @@ import { EmptyState, messageOf, Notice, QueryView } from "../ui/states";
 import { ActionButton, ConfirmButton } from "./actions";
 import { useAddresses } from "./addresses";
 import { isUnfinished, MessageActions } from "./messageActions";
-import { BackLink, KnownFacts, lookOf, StateBadge, StatusBadge, textFact, timeFact, UserText, When } from "./parts";
+import { BackLink, KnownFacts, lookOf, StageBadge, StatusBadge, textFact, timeFact, UserText, When } from "./parts";
 import { bytesOf, HeaderList, Payload, SHOWN_BYTES } from "./Payload";
 import { hasStatus, LIVE_REFRESH_MILLIS, REFRESH_MILLIS, segment, useQueue, useQueueQuery } from "./QueueClient";
 import type { LogEvent, TrackedMessage } from "./types";
@@ -112,7 +112,7 @@ function Details({ history: { message, events, hasEarlier } }: { history: Histor
         title={
           <span className="row">
             <span className="wrap">{message.messageId}</span>
-            <StateBadge state={message.cancelRequested && isUnfinished(message) ? "CANCEL_REQUESTED" : message.stage} />
+            <StageBadge message={message} />
           </span>
         }
         actions={

@@ -6,7 +6,7 @@ import { EmptyState } from "../ui/states";
 import { useAddresses } from "./addresses";
 import { ListTable, MESSAGE_FIELDS, useFilters, useList } from "./lists";
 import { MessageActions } from "./messageActions";
-import { ActionsHeader, StateBadge, StatusBadge, Subject, When } from "./parts";
+import { ActionsHeader, StageBadge, StateBadge, StatusBadge, Subject, UserText, When } from "./parts";
 import { PublishButton } from "./PublishDialog";
 import type { LogEvent, Message, TrackedMessage } from "./types";
 
@@ -55,7 +55,7 @@ export function Messages(): ReactNode {
           <tr key={message.messageId}>
             <MessageSubject message={message} />
             <td>
-              <StateBadge state={message.cancelRequested ? "CANCEL_REQUESTED" : message.stage} />
+              <StageBadge message={message} />
             </td>
             <td className="number wide-only">
               {message.retried} of {message.maxRetries}
@@ -104,6 +104,11 @@ export function Log(): ReactNode {
             </td>
             <td className="wide-only">
               {event.responseStatus !== undefined && <StatusBadge status={event.responseStatus} />}
+              {!event.responseStatus && event.error && (
+                <div className="muted small wrap queue-cause">
+                  <UserText text={event.error} max={256} />
+                </div>
+              )}
             </td>
             <td className="number wide-only">
               <When time={event.time} />

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CalendarDays, Pause } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { useDatabase } from "../api/database";
 import { formatBytes, formatCount, formatDuration } from "../lib/format";
 import { Bar } from "../ui/Bar";
 import { Button } from "../ui/Button";
@@ -78,7 +79,7 @@ function Limits({ overview: { limits, paused } }: { overview: QueueOverview }): 
             question="Pause all deliveries?"
             change={(queue) => queue.post("/meridian/pause").then(() => "Paused the queue")}
           >
-            No message is sent, no schedule fires and no workflow advances until you resume. Publishing goes on.
+            No message is sent, no schedule fires and no workflow advances until you resume. Publishing still works.
           </ConfirmButton>
         )
       }
@@ -89,7 +90,7 @@ function Limits({ overview: { limits, paused } }: { overview: QueueOverview }): 
           ["Message size", formatBytes(limits.messageBytes)],
           ["Delay", formatDuration(limits.delayMillis)],
           ["Response time", formatDuration(limits.timeoutMillis)],
-          ["Retries", formatCount(limits.retries)],
+          ["Retries", `Up to ${formatCount(limits.retries)}`],
           ["Requests in flight", `${formatCount(limits.parallelism)}; ${formatCount(limits.hostParallelism)} per host`],
           ["Schedules", formatCount(limits.schedules)],
           ["FIFO queues", formatCount(limits.queues)],
@@ -104,6 +105,7 @@ function Limits({ overview: { limits, paused } }: { overview: QueueOverview }): 
 export function Overview(): ReactNode {
   // QueueView polls it.
   const query = useOverview(false);
+  const memoryLimit = useDatabase().db_memory_threshold;
   return (
     <QueryView query={query} what="the queue">
       {(overview) => {
@@ -115,16 +117,19 @@ export function Overview(): ReactNode {
               <Stat label="Active" value={formatCount(overview.active)} detail="requests in flight" />
               <Stat
                 label="Dead letters"
-                value={formatCount(overview.deadLetters)}
-                detail={
-                  (overview.deadRuns > 0 ? `${formatCount(overview.deadRuns)} of workflows; ` : "") +
-                  `kept for ${formatDuration(overview.limits.deadLetterMillis)}`
-                }
+                value={formatCount(overview.deadLetters - overview.deadRuns)}
+                detail={`kept for ${formatDuration(overview.limits.deadLetterMillis)}`}
               />
+              <Stat label="Failed runs" value={formatCount(overview.deadRuns)} detail="can be resumed" />
               <Stat
                 label="Delivered today"
                 value={formatCount(today?.delivered ?? 0)}
                 detail={`of ${formatCount(today?.published ?? 0)} published`}
+              />
+              <Stat
+                label="Memory"
+                value={formatBytes(overview.memoryBytes)}
+                detail={`of the database’s ${formatBytes(memoryLimit)}`}
               />
             </Stats>
             <div className="grid queue-columns">

@@ -6,6 +6,7 @@ import { useAddresses } from "./addresses";
 import { KnownFacts, StatusBadge, textFact, timeFact, UserText } from "./parts";
 import { HeaderList, Payload } from "./Payload";
 import type { Span } from "./spans";
+import { readableError } from "./stepErrors";
 
 export function StepDetails({ span: { step, start } }: { span: Span }): ReactNode {
   const addresses = useAddresses();
@@ -39,7 +40,7 @@ export function StepDetails({ span: { step, start } }: { span: Span }): ReactNod
               </span>
             )}
           </div>
-          <Payload title="Error" text={error.body} />
+          <Payload title="Error" text={readableError(error.body)} />
         </div>
       ))}
       <HeaderList title="Headers" headers={step.callHeaders ?? step.headers} />

@@ -8,6 +8,7 @@ import { useNow } from "../lib/useNow";
 import { BytesText } from "../ui/BytesText";
 import { Facts } from "../ui/Facts";
 import { Badge, type Tone } from "../ui/layout";
+import type { TrackedMessage } from "./types";
 
 const STATES: Record<string, [label: string, tone: Tone] | undefined> = {
   CREATED: ["Published", "neutral"],
@@ -16,6 +17,7 @@ const STATES: Record<string, [label: string, tone: Tone] | undefined> = {
   READY: ["Ready", "info"],
   ACTIVE: ["Sending", "accent"],
   RETRY: ["Will retry", "warning"],
+  RETRYING: ["Retrying", "warning"],
   ERROR: ["Error", "warning"],
   DELIVERED: ["Delivered", "success"],
   FAILED: ["Failed", "danger"],
@@ -38,6 +40,14 @@ export function lookOf(state: string): { label: string; tone: Tone } {
 export function StateBadge({ state }: { state: string }): ReactNode {
   const { label, tone } = lookOf(state);
   return <Badge tone={tone}>{label}</Badge>;
+}
+
+/** Tells a message that waits after a failure from one that waits on purpose. */
+export function StageBadge({ message: { stage, retried, cancelRequested } }: { message: TrackedMessage }): ReactNode {
+  if (cancelRequested && ["QUEUED", "DELAYED", "READY", "ACTIVE"].includes(stage)) {
+    return <StateBadge state="CANCEL_REQUESTED" />;
+  }
+  return <StateBadge state={retried > 0 && ["DELAYED", "READY"].includes(stage) ? "RETRYING" : stage} />;
 }
 
 export function StatusBadge({ status }: { status: number }): ReactNode {

@@ -18,7 +18,9 @@ export interface QueueOverview {
   backlog: number;
   active: number;
   deadLetters: number;
+  /** How many of `deadLetters` are failed workflow runs. */
   deadRuns: number;
+  memoryBytes: number;
   paused: boolean;
   limits: Record<
     | "messageBytes"
