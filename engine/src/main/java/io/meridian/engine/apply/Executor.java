@@ -172,7 +172,7 @@ final class Executor {
                 case Command.Procedure procedure -> {
                     keys.isAtomic(true);
                     hadProcedure = true;
-                    NestedExecution execution = new NestedExecution(database, number, at, isFull);
+                    NestedExecution execution = new NestedExecution(database, number, at, isFull, procedure instanceof Transaction);
                     Reply reply = procedure.in(execution);
                     keys.scriptWork().chargeUnits(execution.keys().workUnits());
                     yield reply;
@@ -196,16 +196,18 @@ final class Executor {
         private final int database;
         private final EntryContext at;
         private final boolean isFull;
-        private long writes;
+private final boolean isRehearsed;
+private long writes;
         private boolean allowsOom;
         // Set for a script that may add data but gets no overdraft, since it might not be able to finish.
         private boolean refusesWrites;
 
-        NestedExecution(int database, int number, EntryContext at, boolean isFull) {
+        NestedExecution(int database, int number, EntryContext at, boolean isFull, boolean isRehearsed) {
             super(commands, viewOf(database, number, at));
             this.database = database;
             this.at = at;
-            this.isFull = isFull;
+this.isFull = isFull;
+this.isRehearsed = isRehearsed;
         }
 
         @Override
@@ -320,6 +322,9 @@ final class Executor {
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));
             Command.Action parsed = action.get();
+if (isRehearsed && parsed instanceof Command.Essential essential) {
+parsed = essential.rehearsed();
+}
             boolean wasOpen = keys.readers().excludeOtherDatabases();
             Reply reply = Executor.this.run(parsed, database, number, own, isFull);
             keys.budget().recordWrite();

@@ -42,7 +42,7 @@ public final class FifoQueues {
         Publisher.requireAtMost(
                 "maxQueues",
                 tables.rows(QueueTables.FIFO_QUEUES, Key.ROOT).count() + 1,
-                queue.limits().queues());
+                queue.fifoQueuesMax());
         FifoQueue fifo = new FifoQueue(name, firstNumber, queue.nowMillis(), queue.nowMillis(), 1, false, 0, 0);
         tables.put(QueueTables.FIFO_QUEUES, Key.of(name), fifo);
         return fifo;

@@ -28,6 +28,7 @@ public final class QueueState {
     private final Timers timers;
     private final List<DueTick> dueTicks = new ArrayList<>();
     private Totals totals;
+private boolean waivesSharedQuotas;
 
     public QueueState(MeteredKeyspace keys, List<QueueExtension> extensions) {
         this.keys = keys;
@@ -108,8 +109,20 @@ public final class QueueState {
         return totals.limits;
     }
 
-    /** The daily quota that applies; 0 for no limit. */
-    long messagesPerDay() {
+    /** Lifts the quotas that other messages use up, for a message that has passed them earlier in its transaction. */
+public void waiveSharedQuotas() {
+waivesSharedQuotas = true;
+}
+
+int fifoQueuesMax() {
+return waivesSharedQuotas ? Integer.MAX_VALUE : totals.limits.queues();
+}
+
+/** The daily quota that applies; 0 for no limit. */
+long messagesPerDay() {
+if (waivesSharedQuotas) {
+return 0;
+}
         long own = keys.ownMessagesPerDay();
         return own > 0 ? own : totals.limits.messagesPerDay();
     }

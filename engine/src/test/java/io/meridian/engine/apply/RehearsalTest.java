@@ -83,6 +83,17 @@ class RehearsalTest {
     }
 
     @Test
+    void scriptCannotTakeTheQuotaOfARehearsedMessage() {
+        String script = "EVAL for\ti=1," + QueueLimits.INITIAL.queues()
+                + "\tdo\tredis.call('QUEUE.PUBLISH','https://example.com','job','QUEUE','q'..i)end 0";
+
+        Reply reply = exec(List.of("SET order 1", script, PUBLISH + " QUEUE last"));
+
+        assertThat(((Reply.Array) reply).items()).noneMatch(Reply.Failure.class::isInstance);
+        assertThat(unfinished()).isEqualTo(QueueLimits.INITIAL.queues() + 1);
+    }
+
+    @Test
     @Tag("long")
     void transactionIsBoundedInMessages() {
         assertAborted(exec(Collections.nCopies(20_000, PUBLISH)), "too many or too large messages");

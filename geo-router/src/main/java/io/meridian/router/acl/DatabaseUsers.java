@@ -49,8 +49,8 @@ final class DatabaseUsers {
             + " -cluster|getkeysinslot -cluster|countkeysinslot -publish -spublish -eval -evalsha -fcall"
             + " -script|load -script|flush +role"));
 
-    /** The read-only token of a created database is meant for web pages, and must reveal no key's name and no job. */
-    private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey -queue.info"));
+    /** The read-only token of a created database is meant for web pages, and must reveal no key's name. */
+    private static final AclUser PUBLIC_READER = READER.with(rules("-randomkey"));
 
     /** QUEUE.INFO needs read access to all keys, but this user has no command that reads one. */
     private static final AclUser QUEUE_READER = AclUser.NEW.with(rules("%R~* +ping +queue.info"));
@@ -61,7 +61,7 @@ final class DatabaseUsers {
      */
     static final AclUser READ_ONLY_KEY = READER.with(rules("-script|kill -function|kill +scan +keys +sort_ro +info"
             + " +lastsave +monitor +slowlog|get +slowlog|len +client|list +hotkeys|get +config|get"
-            + " +cluster|getkeysinslot +cluster|countkeysinslot"));
+            + " +cluster|getkeysinslot +cluster|countkeysinslot +queue.info"));
 
     private final int id;
     private final boolean isOpen;

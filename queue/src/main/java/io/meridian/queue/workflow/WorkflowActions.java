@@ -77,8 +77,8 @@ public final class WorkflowActions {
         } catch (HttpException malformed) {
             throw QueueError.PRECONDITION.because("invalid workflow step: " + malformed.getMessage());
         } catch (CommandException invalid) {
-            String line = invalid.reply().line();
-            throw QueueError.PRECONDITION.because("invalid workflow step: " + line.substring(line.indexOf(' ') + 1));
+            
+            throw QueueError.PRECONDITION.because("invalid workflow step: " + QueueError.reasonOf(invalid.reply()));
         }
     }
 

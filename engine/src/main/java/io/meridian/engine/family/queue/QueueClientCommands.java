@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.queue;
 
+import static io.meridian.engine.command.Flag.DANGEROUS;
 import static io.meridian.engine.command.Family.QUEUE;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.ESSENTIAL;
@@ -36,9 +37,10 @@ public final class QueueClientCommands {
     private static final String SINCE = "0.3.0";
     private static final Flag[] PUBLISHES = {DENYOOM, SECRETS, USES_HIDDEN_KEYS, ESSENTIAL};
 
-    public static final List<Command> ALL = Stream.of(
+    /** The right to QUEUE.INFO also shows all messages over HTTP, so read-only users do not have it by default. */
+public static final List<Command> ALL = Stream.of(
                     QUEUE.write("QUEUE.PUBLISH", -3, NONE, SINCE, QueueClientCommands::publish, PUBLISHES),
-                    QUEUE.read("QUEUE.INFO", 1, NONE, SINCE, _ -> QueueClientCommands::info, FAST, USES_HIDDEN_KEYS))
+                    QUEUE.read("QUEUE.INFO", 1, NONE, SINCE, _ -> QueueClientCommands::info, FAST, DANGEROUS, USES_HIDDEN_KEYS))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
             .toList();
 
@@ -57,7 +59,16 @@ public final class QueueClientCommands {
                 QueueState queue = QueueCommands.stateOf(keys);
                 var _ = apply(parsed, queue);
                 return queue::rollBack;
-            }
+}
+
+@Override
+public Command.Mutation rehearsed() {
+return (keys, _) -> {
+QueueState queue = QueueCommands.stateOf(keys);
+queue.waiveSharedQuotas();
+return apply(parsed, queue);
+};
+}
         };
     }
 
@@ -100,7 +111,7 @@ public final class QueueClientCommands {
             throw QueueError.of(failure).isEmpty()
                     ? refused
                     : new CommandException(
-                            "ERR" + failure.line().substring(failure.code().length()));
+                            "ERR " + QueueError.reasonOf(failure));
         }
     }
 

@@ -60,7 +60,7 @@ class QueueClientCommandsTest {
 
     @Test
     void everyOptionReachesTheMessage() {
-        Message message = publish("job method put HEADER X-A 1 HEADER X-A 2 HEADER Host other DELAY 250ms TIMEOUT 5s"
+        Message message = publish("job method put HEADER X-A 1 HEADER X-A 2 HEADER Host other DELAY 250ms TIMEOUT 5"
                 + " RETRIES 7 RETRYDELAY '1 + retried' QUEUE line FLOW key 'rate=2, period=1m' LABEL a LABEL b"
                 + " CALLBACK https://example.com/each FAILURECALLBACK https://example.com/last REDACT headers[X-A]");
 
@@ -222,6 +222,7 @@ class QueueClientCommandsTest {
             +@all %W~*                              | false | false
             +@all %R~* ~app:*                       | false | true
             +@read ~*                               | false | true
+            +@all -@dangerous ~*                    | true  | false
             +@all ~* -queue.publish                 | false | true
             +@all ~app:* (+get ~*)                  | false | false
             +@all ~app:* (+queue.publish ~*)        | true  | false
