@@ -172,7 +172,8 @@ final class Executor {
                 case Command.Procedure procedure -> {
                     keys.isAtomic(true);
                     hadProcedure = true;
-                    NestedExecution execution = new NestedExecution(database, number, at, isFull, procedure instanceof Transaction);
+                    NestedExecution execution =
+                            new NestedExecution(database, number, at, isFull, procedure instanceof Transaction);
                     Reply reply = procedure.in(execution);
                     keys.scriptWork().chargeUnits(execution.keys().workUnits());
                     yield reply;
@@ -196,8 +197,8 @@ final class Executor {
         private final int database;
         private final EntryContext at;
         private final boolean isFull;
-private final boolean isRehearsed;
-private long writes;
+        private final boolean isRehearsed;
+        private long writes;
         private boolean allowsOom;
         // Set for a script that may add data but gets no overdraft, since it might not be able to finish.
         private boolean refusesWrites;
@@ -206,8 +207,8 @@ private long writes;
             super(commands, viewOf(database, number, at));
             this.database = database;
             this.at = at;
-this.isFull = isFull;
-this.isRehearsed = isRehearsed;
+            this.isFull = isFull;
+            this.isRehearsed = isRehearsed;
         }
 
         @Override
@@ -322,9 +323,9 @@ this.isRehearsed = isRehearsed;
             keys.effects().event(spec.event());
             EntryContext own = new EntryContext(at.index(), at.epochMillis(), at.draw(writes++));
             Command.Action parsed = action.get();
-if (isRehearsed && parsed instanceof Command.Essential essential) {
-parsed = essential.rehearsed();
-}
+            if (isRehearsed && parsed instanceof Command.Essential essential) {
+                parsed = essential.rehearsed();
+            }
             boolean wasOpen = keys.readers().excludeOtherDatabases();
             Reply reply = Executor.this.run(parsed, database, number, own, isFull);
             keys.budget().recordWrite();

@@ -237,8 +237,8 @@ public abstract sealed class Command {
         /** Makes the changes of {@link #on}, or throws its error, and returns the action that undoes them. */
         Runnable rehearse(Keyspace keys);
 
-/** The write after a successful rehearsal. It succeeds even if a script has since used up a quota. */
-Mutation rehearsed();
+        /** The write after a successful rehearsal. It succeeds even if a script has since used up a quota. */
+        Mutation rehearsed();
     }
 
     /** A write that runs other commands: a transaction or a script. */

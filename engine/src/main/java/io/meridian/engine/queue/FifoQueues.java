@@ -40,9 +40,7 @@ public final class FifoQueues {
 
     private FifoQueue create(String name, long firstNumber) {
         Publisher.requireAtMost(
-                "maxQueues",
-                tables.rows(QueueTables.FIFO_QUEUES, Key.ROOT).count() + 1,
-                queue.fifoQueuesMax());
+                "maxQueues", tables.rows(QueueTables.FIFO_QUEUES, Key.ROOT).count() + 1, queue.fifoQueuesMax());
         FifoQueue fifo = new FifoQueue(name, firstNumber, queue.nowMillis(), queue.nowMillis(), 1, false, 0, 0);
         tables.put(QueueTables.FIFO_QUEUES, Key.of(name), fifo);
         return fifo;

@@ -9,7 +9,6 @@ import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
-import io.meridian.engine.queue.model.Progress.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -140,7 +139,7 @@ final class Leases {
         Claim claim = new Claim(stored.message().number(), queue.nonceOf(queue.nextNumber()));
         tables.put(QueueTables.CLAIMS, Key.of(holder).then(claim.message()), claim);
         queue.totals().count(new DailyCounts(0, 1, 0, 0, 0, 0));
-        StoredMessage active = stored.with(stored.progress().at(Stage.ACTIVE, claim.token(), holder));
+        StoredMessage active = stored.with(stored.progress().active(claim.token(), holder));
         queue.messages().save(queue.messages().logged(active, Event.State.ACTIVE));
         return claim;
     }

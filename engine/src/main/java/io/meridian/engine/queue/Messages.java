@@ -45,7 +45,7 @@ public final class Messages {
     Optional<StoredMessage> claimed(Claim claim) {
         return find(claim.message())
                 .filter(stored -> stored.progress().stage() == Stage.ACTIVE
-                        && stored.progress().ticket() == claim.token());
+                        && stored.progress().claimToken() == claim.token());
     }
 
     /**
@@ -88,7 +88,7 @@ public final class Messages {
             queue.timers().move(alarmOf(stored), 0, dueMillis);
             save(stored.with(stored.progress().at(Stage.DELAYED)));
         } else {
-            save(stored.with(stored.progress().at(Stage.READY, queue.lanes().append(stored.message()), 0)));
+            save(stored.with(stored.progress().ready(queue.lanes().append(stored.message()))));
         }
     }
 

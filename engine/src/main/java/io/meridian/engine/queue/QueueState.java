@@ -28,7 +28,7 @@ public final class QueueState {
     private final Timers timers;
     private final List<DueTick> dueTicks = new ArrayList<>();
     private Totals totals;
-private boolean waivesSharedQuotas;
+    private boolean waivesSharedQuotas;
 
     public QueueState(MeteredKeyspace keys, List<QueueExtension> extensions) {
         this.keys = keys;
@@ -110,19 +110,19 @@ private boolean waivesSharedQuotas;
     }
 
     /** Lifts the quotas that other messages use up, for a message that has passed them earlier in its transaction. */
-public void waiveSharedQuotas() {
-waivesSharedQuotas = true;
-}
+    public void waiveSharedQuotas() {
+        waivesSharedQuotas = true;
+    }
 
-int fifoQueuesMax() {
-return waivesSharedQuotas ? Integer.MAX_VALUE : totals.limits.queues();
-}
+    int fifoQueuesMax() {
+        return waivesSharedQuotas ? Integer.MAX_VALUE : totals.limits.queues();
+    }
 
-/** The daily quota that applies; 0 for no limit. */
-long messagesPerDay() {
-if (waivesSharedQuotas) {
-return 0;
-}
+    /** The daily quota that applies; 0 for no limit. */
+    long messagesPerDay() {
+        if (waivesSharedQuotas) {
+            return 0;
+        }
         long own = keys.ownMessagesPerDay();
         return own > 0 ? own : totals.limits.messagesPerDay();
     }

@@ -9,6 +9,7 @@ import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Origin;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,6 @@ public final class Reports {
         }
         return MessageSpec.of(callback.target().withHeaders(headers), report)
                 .withOrigin(Origin.ofCaller(source.origin().callerIp()))
-                .withRedacted(source.redacted().isEmpty() ? List.of() : List.of("body", "header"));
+                .withRedacted(source.redacted().isEmpty() ? Redacted.NONE : Redacted.ALL);
     }
 }

@@ -54,7 +54,7 @@ final class Settlement {
         if (delayMillis > 0) {
             messages.schedule(stored.with(progress.withDue(queue.nowMillis() + delayMillis)));
         } else {
-            messages.save(stored.with(progress.at(Stage.READY, queue.lanes().prepend(stored.message()), 0)));
+            messages.save(stored.with(progress.ready(queue.lanes().prepend(stored.message()))));
         }
     }
 

@@ -132,7 +132,7 @@ final class MatchJson {
         ObjectNode json = MessageJson.of(match.message().withSpec(spec.withBody(Bytes.EMPTY)));
         if (match.isShortened()) {
             json.put("bodyTruncated", true);
-            if (spec.redacted().contains(Redaction.BODY)) {
+            if (spec.redacted().body()) {
                 json.put("bodyRedacted", true);
             } else {
                 json.put("bodyBytes", match.bodyBytes());

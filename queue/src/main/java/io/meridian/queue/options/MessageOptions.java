@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The headers that say how a message is delivered. Names have any case, an empty value counts as not given, and unknown
@@ -98,7 +97,7 @@ public final class MessageOptions {
                         callbackOf(call, CALLBACK, base.callback(), target),
                         callbackOf(call, FAILURE_CALLBACK, base.failureCallback(), target))
                 .withLabels(labelsOr(base.labels()))
-                .withRedacted(redactedWith(base.redacted()));
+                .withRedacted(base.redacted().withFields(list("Upstash-Redact-Fields")));
         return new Publication(
                 spec,
                 duration("Upstash-Delay").orElse(0L),
@@ -176,11 +175,6 @@ public final class MessageOptions {
     private List<String> labelsOr(List<String> base) {
         List<String> given = list("Upstash-Label");
         return given.isEmpty() ? base : Names.labels(given);
-    }
-
-    private List<String> redactedWith(List<String> base) {
-        return Names.redactedFields(Stream.concat(base.stream(), list("Upstash-Redact-Fields").stream())
-                .toList());
     }
 
     private Optional<Publication.Deduplication> deduplicationOf(MessageSpec spec) {

@@ -217,7 +217,7 @@ final class StepsJson {
         String body = response.path("body").asText();
         boolean isBytes = StandardCharsets.ISO_8859_1.newEncoder().canEncode(body);
         json.put("callResponseBody", shown(Bytes.of(isBytes ? ForwardedHeaders.textOf(body) : body)));
-        if (response.path("header").isObject() && !run.options().redacted().contains(Redaction.BODY)) {
+        if (response.path("header").isObject() && !run.options().redacted().body()) {
             json.set("callResponseHeaders", response.path("header"));
         }
     }

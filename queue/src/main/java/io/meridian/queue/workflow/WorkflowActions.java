@@ -77,7 +77,7 @@ public final class WorkflowActions {
         } catch (HttpException malformed) {
             throw QueueError.PRECONDITION.because("invalid workflow step: " + malformed.getMessage());
         } catch (CommandException invalid) {
-            
+
             throw QueueError.PRECONDITION.because("invalid workflow step: " + QueueError.reasonOf(invalid.reply()));
         }
     }

@@ -13,6 +13,7 @@ import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.http.Request;
@@ -128,7 +129,7 @@ class MessageOptionsTest {
         assertThat(changed.target())
                 .isEqualTo(new Target(
                         URL, "PUT", List.of(new Header("Content-Type", "text/csv"), new Header("a", "2")), 0, 0, ""));
-        assertThat(changed.redacted()).containsExactly("body", "header");
+        assertThat(changed.redacted()).isEqualTo(Redacted.ALL);
         assertThat(changed.callback())
                 .as("a new callback does not get the old one's headers")
                 .contains(new Callback(Target.of("https://example.org/").withRetries(0, ""), 0));

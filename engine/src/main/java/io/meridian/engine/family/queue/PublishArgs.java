@@ -16,6 +16,7 @@ import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.RetryDelay;
 import io.meridian.engine.queue.model.Target;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ final class PublishArgs {
     private final Bytes body;
     private final List<Header> headers = new ArrayList<>();
     private final List<String> labels = new ArrayList<>();
-    private final List<String> redacted = new ArrayList<>();
+    private Redacted redacted = Redacted.NONE;
     private String method = "POST";
     private long delayMillis;
     private long notBeforeMillis;
@@ -59,7 +60,6 @@ final class PublishArgs {
         }
         var _ = ForwardedHeaders.check(headers);
         var _ = Names.labels(labels);
-        var _ = Names.redactedFields(redacted);
     }
 
     private void readOption(ArgReader options) {
@@ -97,7 +97,7 @@ final class PublishArgs {
         } else if (options.take("LABEL")) {
             labels.add(next(options));
         } else if (options.take("REDACT")) {
-            redacted.add(next(options));
+            redacted = redacted.withFields(List.of(next(options)));
         } else {
             throw Errors.syntax();
         }
@@ -135,7 +135,7 @@ final class PublishArgs {
                 .withFlowControl(flowControl)
                 .withCallbacks(callbackTo(callback, retryCount), callbackTo(failureCallback, retryCount))
                 .withLabels(Names.labels(labels))
-                .withRedacted(Names.redactedFields(redacted));
+                .withRedacted(redacted);
         return new Publication(
                 spec,
                 delayMillis,

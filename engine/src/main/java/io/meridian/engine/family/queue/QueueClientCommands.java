@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.queue;
 
-import static io.meridian.engine.command.Flag.DANGEROUS;
 import static io.meridian.engine.command.Family.QUEUE;
+import static io.meridian.engine.command.Flag.DANGEROUS;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.ESSENTIAL;
 import static io.meridian.engine.command.Flag.FAST;
@@ -38,9 +38,17 @@ public final class QueueClientCommands {
     private static final Flag[] PUBLISHES = {DENYOOM, SECRETS, USES_HIDDEN_KEYS, ESSENTIAL};
 
     /** The right to QUEUE.INFO also shows all messages over HTTP, so read-only users do not have it by default. */
-public static final List<Command> ALL = Stream.of(
+    public static final List<Command> ALL = Stream.of(
                     QUEUE.write("QUEUE.PUBLISH", -3, NONE, SINCE, QueueClientCommands::publish, PUBLISHES),
-                    QUEUE.read("QUEUE.INFO", 1, NONE, SINCE, _ -> QueueClientCommands::info, FAST, DANGEROUS, USES_HIDDEN_KEYS))
+                    QUEUE.read(
+                            "QUEUE.INFO",
+                            1,
+                            NONE,
+                            SINCE,
+                            _ -> QueueClientCommands::info,
+                            FAST,
+                            DANGEROUS,
+                            USES_HIDDEN_KEYS))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
             .toList();
 
@@ -59,16 +67,16 @@ public static final List<Command> ALL = Stream.of(
                 QueueState queue = QueueCommands.stateOf(keys);
                 var _ = apply(parsed, queue);
                 return queue::rollBack;
-}
+            }
 
-@Override
-public Command.Mutation rehearsed() {
-return (keys, _) -> {
-QueueState queue = QueueCommands.stateOf(keys);
-queue.waiveSharedQuotas();
-return apply(parsed, queue);
-};
-}
+            @Override
+            public Command.Mutation rehearsed() {
+                return (keys, _) -> {
+                    QueueState queue = QueueCommands.stateOf(keys);
+                    queue.waiveSharedQuotas();
+                    return apply(parsed, queue);
+                };
+            }
         };
     }
 
@@ -110,8 +118,7 @@ return apply(parsed, queue);
             Reply.Failure failure = refused.reply();
             throw QueueError.of(failure).isEmpty()
                     ? refused
-                    : new CommandException(
-                            "ERR " + QueueError.reasonOf(failure));
+                    : new CommandException("ERR " + QueueError.reasonOf(failure));
         }
     }
 

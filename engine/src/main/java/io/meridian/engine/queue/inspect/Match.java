@@ -52,8 +52,7 @@ public record Match(StoredMessage stored, int bodyBytes, Optional<DeadLetter> le
             return this;
         }
         MessageSpec spec = stored.spec();
-        Bytes kept =
-                spec.redacted().contains("body") ? Bytes.EMPTY : spec.body().slice(0, bytesMax);
+        Bytes kept = spec.redacted().body() ? Bytes.EMPTY : spec.body().slice(0, bytesMax);
         Message cut = message().withSpec(spec.withBody(kept));
         return new Match(new StoredMessage(cut, stored.progress()), bodyBytes, letter, event);
     }

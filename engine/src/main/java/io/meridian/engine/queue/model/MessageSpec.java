@@ -9,7 +9,6 @@ import java.util.Optional;
  * Everything that a publisher says about a message, except when it is due.
  *
  * @param queue the FIFO queue, which is created if it is missing
- * @param redacted what is hidden when the message is read back: "body", "header" or "header[Name]"
  */
 public record MessageSpec(
         Target target,
@@ -20,7 +19,7 @@ public record MessageSpec(
         Optional<Callback> callback,
         Optional<Callback> failureCallback,
         List<String> labels,
-        List<String> redacted,
+        Redacted redacted,
         Optional<WorkflowLink> workflow) {
     public static MessageSpec of(Target target, Bytes body) {
         return new MessageSpec(
@@ -32,7 +31,7 @@ public record MessageSpec(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                List.of(),
+                Redacted.NONE,
                 Optional.empty());
     }
 
@@ -75,7 +74,7 @@ public record MessageSpec(
                 target, body, origin, queue, flowControl, callback, failureCallback, others, redacted, workflow);
     }
 
-    public MessageSpec withRedacted(List<String> fields) {
+    public MessageSpec withRedacted(Redacted fields) {
         return new MessageSpec(
                 target, body, origin, queue, flowControl, callback, failureCallback, labels, fields, workflow);
     }

@@ -2,7 +2,6 @@
 package io.meridian.engine.queue.model;
 
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks the names, ids and counts that clients choose. A failed check throws {@link QueueError#INVALID}. */
@@ -13,7 +12,6 @@ public final class Names {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1," + LENGTH_MAX + "}");
     private static final Pattern COUNT = Pattern.compile("[0-9]{1,9}");
-    private static final Pattern REDACTED_HEADER = Pattern.compile("(?i)headers?(?:\\[(.*)])?");
 
     private Names() {}
 
@@ -45,30 +43,6 @@ public final class Names {
             throw QueueError.INVALID.because("invalid " + what + ": expected a whole number from 0 to 999999999");
         }
         return Integer.parseInt(text);
-    }
-
-    /** Checks the entries of {@link MessageSpec#redacted}, spells them in one way, and drops repeated ones. */
-    public static List<String> redactedFields(List<String> fields) {
-        List<String> distinct = fields.stream()
-                .map(Names::redactedField)
-                .distinct()
-                .limit(ForwardedHeaders.COUNT_MAX + 1)
-                .toList();
-        if (distinct.size() > ForwardedHeaders.COUNT_MAX) {
-            throw QueueError.INVALID.because("at most " + ForwardedHeaders.COUNT_MAX + " fields can be redacted");
-        }
-        return distinct;
-    }
-
-    private static String redactedField(String field) {
-        if (field.equalsIgnoreCase("body")) {
-            return "body";
-        }
-        Matcher header = REDACTED_HEADER.matcher(field);
-        if (!header.matches() || (header.group(1) != null && !ForwardedHeaders.isValidName(header.group(1)))) {
-            throw QueueError.INVALID.because("invalid field to redact: expected body, header or header[Name]");
-        }
-        return header.group(1) == null ? "header" : "header[" + header.group(1) + "]";
     }
 
     /** Checks the labels of a message, and drops repeated ones. */

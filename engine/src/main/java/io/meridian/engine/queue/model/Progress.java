@@ -5,7 +5,8 @@ package io.meridian.engine.queue.model;
  * The part of a stored message that changes.
  *
  * @param dueMillis when the next attempt may start
- * @param ticket its place in its lane while it is ready, and its claim's token while it is active
+ * @param ticket its place in its lane while it is ready
+ * @param claimToken the fencing token of its claim while it is active
  * @param holder the dispatcher that is sending it
  * @param retried how many attempts have failed and been followed by a retry
  * @param interruptions how often its holder's lease has expired since its last complete attempt
@@ -16,6 +17,7 @@ public record Progress(
         Stage stage,
         long dueMillis,
         long ticket,
+        long claimToken,
         long holder,
         int retried,
         int interruptions,
@@ -49,18 +51,27 @@ public record Progress(
     public record History(long lastEvent, long bytes) {}
 
     public static Progress initial(long dueMillis) {
-        return new Progress(Stage.QUEUED, dueMillis, 0, 0, 0, 0, false, 0, 0, new History(0, 0));
+        return new Progress(Stage.QUEUED, dueMillis, 0, 0, 0, 0, 0, false, 0, 0, new History(0, 0));
     }
 
     public Progress at(Stage next) {
-        return at(next, 0, 0);
+        return at(next, 0, 0, 0);
     }
 
-    public Progress at(Stage next, long newTicket, long newHolder) {
+    public Progress ready(long laneTicket) {
+        return at(Stage.READY, laneTicket, 0, 0);
+    }
+
+    public Progress active(long token, long dispatcher) {
+        return at(Stage.ACTIVE, 0, token, dispatcher);
+    }
+
+    private Progress at(Stage next, long newTicket, long newToken, long newHolder) {
         return new Progress(
                 next,
                 dueMillis,
                 newTicket,
+                newToken,
                 newHolder,
                 retried,
                 interruptions,
@@ -79,6 +90,7 @@ public record Progress(
                 stage,
                 millis,
                 ticket,
+                claimToken,
                 holder,
                 retries,
                 interrupted,
@@ -90,7 +102,17 @@ public record Progress(
 
     public Progress withCancelRequested() {
         return new Progress(
-                stage, dueMillis, ticket, holder, retried, interruptions, true, pendingCallbacks, deadMillis, history);
+                stage,
+                dueMillis,
+                ticket,
+                claimToken,
+                holder,
+                retried,
+                interruptions,
+                true,
+                pendingCallbacks,
+                deadMillis,
+                history);
     }
 
     public Progress plusCallbacks(int more) {
@@ -98,6 +120,7 @@ public record Progress(
                 stage,
                 dueMillis,
                 ticket,
+                claimToken,
                 holder,
                 retried,
                 interruptions,
@@ -112,6 +135,7 @@ public record Progress(
                 stage,
                 dueMillis,
                 ticket,
+                claimToken,
                 holder,
                 retried,
                 interruptions,
@@ -126,6 +150,7 @@ public record Progress(
                 stage,
                 dueMillis,
                 ticket,
+                claimToken,
                 holder,
                 retried,
                 interruptions,

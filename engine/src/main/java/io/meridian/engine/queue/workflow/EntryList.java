@@ -26,6 +26,6 @@ public final class EntryList {
 
     /** Whether the SDK may read a run's entries. That would reveal a redacted body, so such a run never does. */
     public static boolean mayBeFetched(Run run) {
-        return !run.options().redacted().contains("body");
+        return !run.options().redacted().body();
     }
 }

@@ -18,7 +18,6 @@ import io.meridian.engine.queue.workflow.model.StepRecord;
 import io.meridian.engine.queue.workflow.model.Submission;
 import io.meridian.engine.queue.workflow.model.Task;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Accepts the steps that the SDK submits, each once and in order. */
 final class Submissions {
@@ -132,9 +131,7 @@ final class Submissions {
         MessageSpec spec = given.withCallbacks(given.callback(), Optional.empty())
                 .withQueue("")
                 .withLabels(run.options().labels())
-                .withRedacted(Stream.concat(given.redacted().stream(), run.options().redacted().stream())
-                        .distinct()
-                        .toList());
+                .withRedacted(given.redacted().plus(run.options().redacted()));
         Step step = submission.step();
         Message message = runs.publish(run, WorkflowLink.Role.CALL, step.id(), spec, dueMillisOf(submission));
         entries.save(run, entries.step(run, step.id()).with(Task.ofCall(run, step, message)));

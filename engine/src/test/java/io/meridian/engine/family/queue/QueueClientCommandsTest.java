@@ -22,6 +22,7 @@ import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.model.UrlGroup;
 import io.meridian.engine.testing.CommandLine;
@@ -74,7 +75,7 @@ class QueueClientCommandsTest {
                         .withFlowControl(Optional.of(new FlowControl("key", 0, 2, 60_000)))
                         .withLabels(List.of("a", "b"))
                         .withCallbacks(callback.apply("each"), callback.apply("last"))
-                        .withRedacted(List.of("header[X-A]")));
+                        .withRedacted(new Redacted(false, false, List.of("X-A"))));
         assertThat(message.notBeforeMillis()).isEqualTo(redis.nowMillis() + 250);
         assertThat(publish("job NOTBEFORE 2000000001.5 DELAY 1h").notBeforeMillis())
                 .isEqualTo(RedisCli.START_MILLIS + 1_500);

@@ -18,6 +18,7 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Origin;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.Receipt;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -194,7 +195,7 @@ class SearchTest {
 
     @Test
     void redactedBodyIsNeverShortenedToAPrefix() {
-        Receipt receipt = queue.publish(spec("secret").withRedacted(List.of("body")));
+        Receipt receipt = queue.publish(spec("secret").withRedacted(Redacted.BODY));
 
         assertThat(bodiesOf(queue.run(new ReadMessage(receipt.messageId(), 1)).stream()
                         .toList()))

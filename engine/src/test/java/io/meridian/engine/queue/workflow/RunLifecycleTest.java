@@ -21,6 +21,7 @@ import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Receipt;
+import io.meridian.engine.queue.model.Redacted;
 import io.meridian.engine.queue.model.Target;
 import java.util.List;
 import java.util.Optional;
@@ -172,7 +173,7 @@ class RunLifecycleTest {
         String large = "x".repeat(WorkflowLimits.DELIVERED_BYTES_MAX);
 
         assertThat(runs.begin("a", options(large)).body().get().isEmpty()).isTrue();
-        assertThat(listOf(runs.begin("b", options(large).withRedacted(List.of("body")))))
+        assertThat(listOf(runs.begin("b", options(large).withRedacted(Redacted.BODY))))
                 .containsExactly(large);
     }
 
