@@ -3,6 +3,7 @@ package io.meridian.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
@@ -186,6 +187,91 @@ final class QueueRelocationIT {
             assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "over-http", "over-resp");
             assertThat(queue.get("/v2/schedules").ok()).isEmpty();
             assertThat(Files.readString(lost, StandardCharsets.ISO_8859_1)).doesNotContain(lostKey);
+        }
+    }
+
+    @Test
+    void messagesThatWereCanceledBeforeAFailoverStayCanceled() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS), folder);
+                Operator operator = new Operator(cluster)) {
+            QueueClient old = queueAt(cluster, "ap-1");
+            publishForLater(old, "survives");
+            try (Client client = cluster.client("ap-1")) {
+                assertThat(client.pipeline(List.of("SET last v", "WAITAOF 1 1 30000")))
+                        .endsWith("[1, 1]");
+                cluster.kill("eu-1");
+                String publish = "QUEUE.PUBLISH " + receiver.url("/hook") + " over-resp DELAY 1h";
+                old.delete("/v2/messages/" + client.run(publish)).ok();
+                client.pipeline(List.of("MULTI", "SET order 1", publish, "EXEC"));
+            }
+            publishForLater(old, "repeated");
+            publishForLater(old, "repeated");
+            old.post(
+                            "/v2/topics/both/endpoints",
+                            "{\"endpoints\":[{\"url\":\"%s\"},{\"url\":\"%s\"}]}"
+                                    .formatted(receiver.url("/kept"), receiver.url("/hook")))
+                    .ok();
+            String item = "{\"destination\":\"%s\",\"body\":\"%s\",\"headers\":{\"Upstash-Delay\":\"1h\"}}";
+            old.post(
+                            "/v2/batch",
+                            "[%s,%s]"
+                                    .formatted(
+                                            item.formatted("both", "fanned-out"),
+                                            item.formatted(receiver.url("/kept"), "in-batch")))
+                    .ok();
+            for (JsonNode message : old.get("/v2/meridian/messages").ok().get("messages")) {
+                if (message.get("url").asText().endsWith("/hook")
+                        && !message.get("body").asText().equals("survives")) {
+                    old.delete("/v2/messages/" + message.get("messageId").asText())
+                            .ok();
+                }
+            }
+            assertThat(pendingBodies(old)).containsExactlyInAnyOrder("survives", "fanned-out", "in-batch");
+            cluster.kill("ap-1");
+            cluster.start("eu-1");
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+            cluster.start("ap-1");
+            Await.until(
+                    "the old leader has saved its writes",
+                    () -> !lostFiles("ap-1", "writes").isEmpty());
+            cluster.awaitServing();
+
+            operator.runUntilDone("ap-1", "replay-lost?run=2");
+
+            QueueClient queue = queueAt(cluster, "eu-1");
+            assertThat(pendingBodies(queue)).containsExactlyInAnyOrder("survives", "fanned-out", "in-batch");
+            assertThat(queue.get("/v2/meridian/messages").ok().findValuesAsText("url"))
+                    .containsExactlyInAnyOrder(receiver.url("/hook"), receiver.url("/kept"), receiver.url("/kept"));
+            try (Client client = cluster.client("eu-1")) {
+                assertThat(client.run("GET order")).isEqualTo("1");
+            }
+        }
+    }
+
+    @Test
+    void aHangingReceiverDoesNotKeepAnOldLeaderFromTheNewHistory() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS + "\ntimeouts: {shutdown: 10m}");
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        receiver.respond(_ -> status.join());
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            try {
+                cluster.cut("ap", "eu");
+                queueAt(cluster, "ap-1")
+                        .post("/v2/publish/" + receiver.url("/hook"), "hangs")
+                        .ok();
+                receiver.await(1);
+                operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+                cluster.endCuts();
+
+                Await.until(
+                        "the old leader has saved its writes",
+                        () -> !lostFiles("ap-1", "writes").isEmpty());
+                cluster.awaitServing();
+            } finally {
+                status.complete(200);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lost;
 
+import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.store.log.Folders;
 import java.io.IOException;
@@ -145,7 +146,7 @@ public record LostFolder(Path path) {
                 save(found, commands);
                 best = found;
             } else {
-                best = new Refusals(best.refused(), best.loads(), best.unknown(), found.whyUnknown());
+                best = best.because(found.whyUnknown());
             }
         }
         return best.unknown() == 0
@@ -161,7 +162,7 @@ public record LostFolder(Path path) {
         if (Files.exists(marker)) {
             Refusals found = scan(commands, _ -> false);
             String why = "the node exited during an earlier check; delete " + marker + " to try again";
-            return new Refusals(found.refused(), found.loads(), found.unknown(), why);
+            return found.because(why);
         }
         Files.createFile(marker);
         try {
@@ -174,8 +175,14 @@ public record LostFolder(Path path) {
     private Refusals scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
             RefusalScan scan = new RefusalScan();
-            this.<IOException>readLogged(commands, (write, index) -> scan.add(write, replica.outcomeOf(write, index)));
-            return scan.finish(replica.whyUnknown());
+            CancelScan cancels = new CancelScan();
+            this.<IOException>readLogged(commands, (write, _) -> cancels.preview(write));
+            this.<IOException>readLogged(commands, (write, index) -> {
+                Optional<Outcome> outcome = replica.outcomeOf(write, index);
+                scan.add(write, outcome);
+                cancels.add(write, outcome);
+            });
+            return cancels.addTo(scan.finish(replica.whyUnknown()));
         }
     }
 

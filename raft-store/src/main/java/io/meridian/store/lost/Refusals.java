@@ -4,7 +4,9 @@ package io.meridian.store.lost;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.family.queue.LostCancels;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
 import java.io.IOException;
@@ -16,17 +18,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The commands of a folder that the old group refused. Commands are numbered from 0, across all writes of the folder.
  *
  * @param loads the refused EVALs whose script a later EVALSHA needs
+ *
+ * @param canceled the operations of the queue whose messages were canceled afterwards
  * @param unknown the number of writes whose outcome was not found
  */
-record Refusals(BitSet refused, BitSet loads, long unknown, String whyUnknown) {
+record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unknown, String whyUnknown) {
     static final String NAME = "refused";
     private static final Transaction.Step PLACEHOLDER =
             new Transaction.Refused(new Reply.Failure("ERR this command was refused before a fail-over"));
+
+    /** A command, and which of its messages were canceled. */
+    record Canceled(int command, List<LostCancels.Place> places) {}
+
+    private record StoredCancels(List<Canceled> all) {}
 
     /** Empty for a folder that has not been checked. */
     static Optional<Refusals> read(Path folder) throws IOException {
@@ -39,6 +50,7 @@ record Refusals(BitSet refused, BitSet loads, long unknown, String whyUnknown) {
             return Optional.of(new Refusals(
                     decoded(values.getOrDefault("refused", "")),
                     decoded(values.getOrDefault("loads", "")),
+                    decodedCancels(values.getOrDefault("canceled", "")),
                     Long.parseLong(values.getOrDefault("unknown", "0")),
                     values.getOrDefault("why", "")));
         } catch (StoreException damaged) {
@@ -49,10 +61,34 @@ record Refusals(BitSet refused, BitSet loads, long unknown, String whyUnknown) {
     void write(Path folder) throws IOException {
         new IdentityFile(folder, NAME)
                 .write(Map.of(
-                        "refused", encoded(refused),
-                        "loads", encoded(loads),
-                        "unknown", Long.toString(unknown),
-                        "why", whyUnknown));
+                        "refused",
+                        encoded(refused),
+                        "loads",
+                        encoded(loads),
+                        "canceled",
+                        encodedCancels(),
+                        "unknown",
+                        Long.toString(unknown),
+                        "why",
+                        whyUnknown));
+    }
+
+    private String encodedCancels() {
+        Bytes bytes = Codec.of(StoredCancels.class).encode(new StoredCancels(canceled));
+        return canceled.isEmpty() ? "" : Base64.getEncoder().withoutPadding().encodeToString(bytes.toArray());
+    }
+
+    private static List<Canceled> decodedCancels(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Codec.of(StoredCancels.class)
+                        .decode(Bytes.of(Base64.getDecoder().decode(text)))
+                        .all();
+    }
+
+    /** The same findings, with another reason why some outcomes are unknown. */
+    Refusals because(String why) {
+        return new Refusals(refused, loads, canceled, unknown, why);
     }
 
     static String encoded(BitSet bits) {
@@ -63,17 +99,24 @@ record Refusals(BitSet refused, BitSet loads, long unknown, String whyUnknown) {
         return BitSet.valueOf(Base64.getDecoder().decode(text));
     }
 
-    /** A function that removes the refused commands from each write. Pass it all writes of the folder, in order. */
+    /**
+     * A function that removes the refused commands from each write, and makes it cancel its canceled messages. Pass it
+     * all writes of the folder, in order.
+     */
     UnaryOperator<LostWrite> filter() {
         int[] next = {0};
+        Map<Integer, List<LostCancels.Place>> places =
+                canceled.stream().collect(Collectors.toMap(Canceled::command, Canceled::places));
         return write -> {
             int first = next[0];
             next[0] += write.commands().size();
-            return refused.get(first, next[0]).isEmpty() ? write : remainderOf(write, first);
+            boolean isIntact = refused.get(first, next[0]).isEmpty()
+                    && IntStream.range(first, next[0]).noneMatch(places::containsKey);
+            return isIntact ? write : remainderOf(write, first, places);
         };
     }
 
-    private LostWrite remainderOf(LostWrite write, int first) {
+    private LostWrite remainderOf(LostWrite write, int first, Map<Integer, List<LostCancels.Place>> places) {
         Transaction original = write.content();
         List<Transaction.Step> steps = new ArrayList<>();
         int number = first;
@@ -82,7 +125,10 @@ record Refusals(BitSet refused, BitSet loads, long unknown, String whyUnknown) {
                 steps.add(step);
                 continue;
             }
-            if (!refused.get(number)) {
+            List<LostCancels.Place> own = places.get(number);
+            if (own != null) {
+                steps.add(new Transaction.Queued(command.number(), LostCancels.canceling(command.args(), own)));
+            } else if (!refused.get(number)) {
                 steps.add(command);
             } else if (loads.get(number)) {
                 Bytes text = command.args().bytesAt(1);

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 public final class LostOperations {
     private static final Set<String> REPLAYED = namesOf(
             Publish.class,
+            LostCancels.PublishAndCancel.class,
             MessageOperations.CancelMessages.class,
             ScheduleOperations.PutSchedule.class,
             ScheduleOperations.DeleteSchedule.class,

@@ -61,7 +61,8 @@ public final class QueueOperations {
                     operationsIn(RunQueries.class),
                     // Administration.
                     operationsIn(RestoreOperations.class),
-                    operationsIn(LostOperations.class))
+                    operationsIn(LostOperations.class),
+                    operationsIn(LostCancels.class))
             .flatMap(List::stream)
             .toList();
 
