@@ -241,9 +241,9 @@ class ManifestsTest {
                 .last()
                 .asString()
                 .contains("sleep 5 ", "timeout 15 ");
-        // timeouts.shutdown in the configuration
+        // It covers deliveries and clients together. A last transfer and the deliveries' report may take 3 s each.
         assertThat(manifests.nodeYaml()).contains("shutdown: 20s");
-        assertThat(manifests.pod().getTerminationGracePeriodSeconds()).isGreaterThan(5 + 15 + 20);
+        assertThat(manifests.pod().getTerminationGracePeriodSeconds()).isGreaterThan(5 + 15 + 20 + 3 + 3);
     }
 
     @ParameterizedTest

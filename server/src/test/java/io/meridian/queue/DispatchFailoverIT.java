@@ -157,6 +157,21 @@ class DispatchFailoverIT {
     }
 
     @Test
+    void nodeSendsNoMoreAtOnceThanItsLimit() throws StartException {
+        ClusterPlan plan = ClusterPlan.oneRegion(1).with(SETTINGS.replace("queue: {", "queue: {deliveries-max: 16, "));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Backlog backlog = backlogIn(cluster)) {
+            backlog.publish(FIRST, 100, 100);
+            for (int answered = 0; answered < 50; answered++) {
+                assertThat(backlog.receiver().await(answered + 4)).hasSizeLessThanOrEqualTo(answered + 16);
+                backlog.respond(1);
+            }
+
+            backlog.finishWithDuplicates();
+        }
+    }
+
+    @Test
     void crashDuplicatesOnlyWhatWasInFlight() throws StartException {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder);
                 Backlog backlog = backlogIn(cluster)) {

@@ -118,11 +118,11 @@ public final class DeliveryParts implements AutoCloseable {
      */
     void drain(long deadlineNanos) throws InterruptedException {
         dispatcher.stopClaiming();
-
         Set<Replica> kept = new HashSet<>();
         while (!isInHurry && System.nanoTime() - deadlineNanos < 0 && !dispatcher.awaitRequests(KEEP_LEADING)) {
             // Repeatedly, because a group returns to its preferred leader.
             store.replicas().stream()
+                    .takeWhile(_ -> System.nanoTime() - deadlineNanos < 0)
                     .filter(replica -> !kept.contains(replica) && !transferIfLeading(replica))
                     .forEach(kept::add);
         }

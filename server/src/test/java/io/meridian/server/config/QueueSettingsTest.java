@@ -68,6 +68,14 @@ final class QueueSettingsTest {
     }
 
     @Test
+    void deliveriesOfTheNodeHaveALimit() throws ConfigException {
+        assertThat(parse("", "").queue().deliveriesMax()).isEqualTo(4_096);
+        assertThat(parse("", "queue: {deliveries-max: 16}").queue().deliveriesMax())
+                .isEqualTo(16);
+        assertThat(problems("", "queue: {deliveries-max: 15}")).contains("queue.deliveries-max");
+    }
+
+    @Test
     void aDatabasesOwnSettingsApplyToNoOther() throws ConfigException {
         NodeConfig config = parse(
                 "queue: {destinations: {allow: ''}, standard-webhooks: false, current-signing-key: %s, next-signing-key: %s2}"
