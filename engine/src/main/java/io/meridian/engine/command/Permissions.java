@@ -58,10 +58,10 @@ public final class Permissions {
             return new CompiledSelector(commands, Map.of(), allKeys, keys, allChannels, names, globs);
         }
 
-        CompiledSelector limitedTo(BitSet allowed, Spec granted) {
+        CompiledSelector limitedTo(BitSet allowed, List<Spec> granted) {
             BitSet kept = (BitSet) commands.clone();
             kept.and(allowed);
-            kept.set(granted.id());
+            granted.forEach(command -> kept.set(command.id()));
             Map<Integer, Set<String>> keptArguments = new TreeMap<>(firstArguments);
             keptArguments.keySet().removeIf(id -> !allowed.get(id));
             return new CompiledSelector(kept, keptArguments, allKeys, keys, allChannels, names, globs);
@@ -155,11 +155,11 @@ public final class Permissions {
     }
 
     /**
-     * These permissions without the commands that a ceiling lacks, and with one further command.
+     * These permissions without the commands that a ceiling lacks, and with some further commands.
      *
      * @param ceiling has one selector, which allows all keys and channels and has no first-argument rules
      */
-    public Permissions limitedTo(Permissions ceiling, Spec granted) {
+    public Permissions limitedTo(Permissions ceiling, List<Spec> granted) {
         BitSet allowed = ceiling.selectors.getFirst().commands();
         List<CompiledSelector> limited = (allowsEverything ? ceiling : this)
                 .selectors.stream()

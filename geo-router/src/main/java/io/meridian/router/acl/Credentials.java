@@ -356,12 +356,14 @@ public final class Credentials {
                 .map(renewed -> limitedLike(before, renewed));
     }
 
-    /** Limits an access to what changes nothing, whatever its user may do, and lets it list keys. */
+    /** Limits an access to what changes nothing, whatever its user may do, and lets it list keys and jobs. */
     public Access forReadOnlyKey(Access access) {
         Bytes ceiling =
                 DatabaseUsers.READ_ONLY_KEY.rights(Bytes.of(access.user())).encoded();
-        Spec scan = commands.named("scan").orElseThrow().spec();
-        return access.forReadOnlyKey(access.permissions().limitedTo(commands.permissionsOf(ceiling), scan));
+        List<Spec> granted = Stream.of("scan", "queue.info")
+                .map(name -> commands.named(name).orElseThrow().spec())
+                .toList();
+        return access.forReadOnlyKey(access.permissions().limitedTo(commands.permissionsOf(ceiling), granted));
     }
 
     private Access limitedLike(Access before, Access now) {

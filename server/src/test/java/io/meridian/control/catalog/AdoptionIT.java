@@ -59,7 +59,15 @@ final class AdoptionIT {
                     .asText();
             try (Client client = Client.open(NODE, cluster.resp(NODE), 3, "reader", token)) {
                 assertThat(client.run("DBSIZE")).contains("0");
+                assertThat(client.run("QUEUE.INFO")).contains("NOPERM");
             }
+            String key = alice.post("/v2/api-key", "{'name':'reader','read_only':true}")
+                    .ok()
+                    .get("api_key")
+                    .asText();
+            ManagementClient reader = alice.with("Authorization", "Bearer " + key);
+            reader.get("/v2/redis/database/" + id + "/qstash/v2/dlq").ok();
+            reader.get("/v2/redis/database/" + id + "/qstash/v2/keys").fails(403, "QUEUE.PUBLISH");
             assertThat(alice.get("/v2/redis/database/" + id + "?credentials=hide")
                             .body())
                     .doesNotContain(token);
