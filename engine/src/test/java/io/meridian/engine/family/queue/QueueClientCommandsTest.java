@@ -16,6 +16,7 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueTables;
+import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.Header;
@@ -161,6 +162,8 @@ class QueueClientCommandsTest {
         queue.respond(claimed.get(0), 200);
         queue.respond(claimed.get(1), 500);
 
+        long memoryBytes = queue.run(new ReadOverview()).memoryBytes();
+        assertThat(memoryBytes).isPositive();
         redis.run("QUEUE.INFO")
                 .isPairs(
                         "backlog",
@@ -182,7 +185,9 @@ class QueueClientCommandsTest {
                         "failed-today",
                         1,
                         "canceled-today",
-                        0);
+                        0,
+                        "memory-bytes",
+                        memoryBytes);
     }
 
     @Test
