@@ -16,7 +16,6 @@ public final class DestinationRules {
     public static final String NO_PUBLIC = "no-public";
 
     public static final List<String> LOOPBACK_ONLY = List.of("127.0.0.0/8", "::1", NO_PUBLIC);
-    public static final DestinationRules PUBLIC = new DestinationRules(List.of(), true);
 
     private static final int RULES_MAX = 256;
 

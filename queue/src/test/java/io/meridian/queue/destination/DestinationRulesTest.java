@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules as a function of addresses. Nothing here resolves a name or opens a socket. */
 final class DestinationRulesTest {
+    private static final DestinationRules PUBLIC = DestinationRules.parse(List.of());
     private static final String URL = "https://hooks.example/in";
     private static final DestinationRules EVERYTHING = rules("0.0.0.0/0", "::/0", "hooks.example");
 
@@ -20,7 +21,7 @@ final class DestinationRulesTest {
     void publicAddressesAreAllowedByDefault() {
         assertThat(addresses("1.1.1.1 9.255.255.255 11.0.0.0 100.63.255.255 100.128.0.0 172.15.255.255 172.32.0.0"
                         + " 223.255.255.255 2606:4700::1111 2001:200::1 ::ffff:1.1.1.1 64:ff9b::1.1.1.1"))
-                .allMatch(address -> allows(DestinationRules.PUBLIC, URL, address));
+                .allMatch(address -> allows(PUBLIC, URL, address));
     }
 
     @Test
@@ -29,7 +30,7 @@ final class DestinationRulesTest {
                         + " 100.127.255.255 192.0.0.8 192.0.2.1 198.18.0.1 198.51.100.1 203.0.113.1 240.0.0.1 ::1 fc00::1"
                         + " fdff::1 fec0::1 2001:db8::1 3fff::1 100::1 ::ffff:10.0.0.1 64:ff9b::10.0.0.1 ::1.1.1.1"
                         + " 64:ff9b:1::1.1.1.1 2002:101:101::1 2001:0:101:101::fefe:fefe"))
-                .noneMatch(address -> allows(DestinationRules.PUBLIC, URL, address))
+                .noneMatch(address -> allows(PUBLIC, URL, address))
                 .allMatch(address -> allows(EVERYTHING, URL, address));
     }
 
@@ -70,7 +71,7 @@ final class DestinationRulesTest {
     @Test
     void eachResolvedAddressIsCheckedByItself() {
         List<InetAddress> resolved = addresses("10.0.0.1 1.1.1.1 ::1 2606:4700::1111");
-        assertThat(DestinationRules.PUBLIC.allowed(Destination.parse(URL), resolved, ClusterPorts.NONE))
+        assertThat(PUBLIC.allowed(Destination.parse(URL), resolved, ClusterPorts.NONE))
                 .isEqualTo(addresses("1.1.1.1 2606:4700::1111"));
     }
 

@@ -7,6 +7,7 @@ import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.Header;
+import io.meridian.engine.queue.model.Ids;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
@@ -21,7 +22,6 @@ import io.meridian.engine.queue.workflow.model.Start;
 import io.meridian.engine.queue.workflow.model.Step;
 import io.meridian.engine.queue.workflow.model.StepRecord;
 import io.meridian.engine.queue.workflow.model.Task;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -224,6 +224,6 @@ final class Starts {
 
     private String newId() {
         long number = queue.nextNumber();
-        return "wfr_" + HexFormat.of().toHexDigits(queue.nonceOf(number)) + Long.toHexString(number);
+        return Ids.of("wfr_", queue.nonceOf(number), number);
     }
 }
