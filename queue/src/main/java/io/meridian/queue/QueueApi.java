@@ -8,6 +8,7 @@ import io.meridian.queue.inspect.OverviewEndpoint;
 import io.meridian.queue.manage.ManageEndpoints;
 import io.meridian.queue.publish.KeyEndpoints;
 import io.meridian.queue.publish.PublishEndpoints;
+import io.meridian.queue.schedule.ScheduleEndpoints;
 import io.meridian.queue.workflow.WorkflowEndpoints;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +29,8 @@ public final class QueueApi {
                         MessageEndpoints.ALL,
                         DeadLetterEndpoints.ALL,
                         OverviewEndpoint.ALL,
-                        // FIFO queues, flow control, URL groups and schedules.
+                        // Schedules, FIFO queues, flow control and URL groups.
+                        ScheduleEndpoints.ALL,
                         ManageEndpoints.ALL)
                 .flatMap(List::stream)
                 .toList();

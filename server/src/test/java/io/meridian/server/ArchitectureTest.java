@@ -82,7 +82,7 @@ final class ArchitectureTest {
             queue.destination
             queue.common queue.api queue.json queue.options
             queue.send
-            queue.inspect queue.workflow
+            queue.paging queue.inspect queue.workflow
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What all endpoints of the queue share: their declaration, the call, and errors.
+ * What all endpoints of the queue share: their declaration, and the call that they handle.
  *
  * <p>Start reading at {@link io.meridian.queue.api.QueueEndpoint}.
  */

@@ -15,6 +15,9 @@ import java.util.Optional;
  * @param password an ordinary token of that database
  */
 public record QueueToken(String userId, String password) {
+    /** The query parameter that may carry a token of any form. */
+    public static final String PARAMETER = "qstash_token";
+
     private static final String USER_ID = "UserID";
     private static final String PASSWORD = "Password";
 

@@ -3,6 +3,7 @@ package io.meridian.queue.gateway;
 
 import io.meridian.http.Authorization;
 import io.meridian.http.Request;
+import io.meridian.queue.common.QueueToken;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * URL may send an {@code Authorization} header of its own.
  */
 final class RequestToken {
-    private static final String PARAMETER = "qstash_token=";
+    private static final String PARAMETER = QueueToken.PARAMETER + "=";
 
     private RequestToken() {}
 

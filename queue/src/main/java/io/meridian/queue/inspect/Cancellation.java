@@ -7,6 +7,8 @@ import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.MessageOperations.CancelMessages;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.paging.Bulk;
+import io.meridian.queue.paging.Page;
 import java.util.Comparator;
 import java.util.List;
 

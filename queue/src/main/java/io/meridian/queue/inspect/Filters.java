@@ -5,6 +5,7 @@ import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
+import io.meridian.queue.paging.Parameters;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

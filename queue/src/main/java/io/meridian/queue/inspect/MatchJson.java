@@ -14,6 +14,8 @@ import io.meridian.engine.queue.model.Progress;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.json.Redaction;
+import io.meridian.queue.paging.Cursors;
+import io.meridian.queue.paging.Page;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;

@@ -12,6 +12,8 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.options.MessageOptions;
+import io.meridian.queue.paging.Bulk;
+import io.meridian.queue.paging.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,6 +7,10 @@ import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.Match;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.paging.Cursors;
+import io.meridian.queue.paging.Page;
+import io.meridian.queue.paging.Parameters;
+import io.meridian.queue.paging.Steps;
 import java.util.Optional;
 
 /** What a request selects from a list, and where in the list it starts. */

@@ -18,6 +18,7 @@ import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
+import io.meridian.queue.paging.NamedList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +47,7 @@ final class FifoQueueEndpoints {
     }
 
     private static Response list(QueueCall call) {
-        return new Listing(call)
+        return new NamedList(call)
                 .respond(
                         after -> {
                             FifoQueuePage page = call.run(new ListFifoQueues(after));

@@ -20,8 +20,9 @@ import io.meridian.engine.queue.model.QueueError;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
-import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
+import io.meridian.queue.paging.NamedList;
+import io.meridian.queue.paging.Parameters;
 import java.util.List;
 import java.util.Set;
 
@@ -44,11 +45,11 @@ final class FlowControlEndpoints {
     private FlowControlEndpoints() {}
 
     private static Response list(QueueCall call) {
-        Listing listing = new Listing(call, "search");
+        NamedList list = new NamedList(call, "search");
         // A key has only these characters, so a search for any others finds nothing.
-        String search = listing.parameters().one("search").orElse("");
+        String search = list.parameters().one("search").orElse("");
         boolean canMatch = search.isEmpty() || Names.isValid(search);
-        return listing.respond(
+        return list.respond(
                 after -> {
                     FlowControlPage page = canMatch
                             ? call.run(new ListFlowControls(after, search))

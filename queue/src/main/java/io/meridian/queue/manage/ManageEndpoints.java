@@ -5,8 +5,8 @@ import io.meridian.engine.queue.manage.QueueServiceOperations.SetQueuePaused;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
-import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
+import io.meridian.queue.paging.Parameters;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 /** Lists this package's endpoints, and has those for a database's queue as a whole. */
 public final class ManageEndpoints {
     public static final List<QueueEndpoint> ALL = Stream.of(
-                    ScheduleEndpoints.ALL,
                     FifoQueueEndpoints.ALL,
                     FlowControlEndpoints.ALL,
                     UrlGroupEndpoints.ALL,

@@ -24,6 +24,7 @@ import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.Destinations;
 import io.meridian.queue.options.MessageOptions;
+import io.meridian.queue.paging.NamedList;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Set;
@@ -88,7 +89,7 @@ final class UrlGroupEndpoints {
     }
 
     private static Response list(QueueCall call) {
-        return new Listing(call)
+        return new NamedList(call)
                 .respond(
                         after -> {
                             UrlGroupPage page = call.run(new ListUrlGroups(after));

@@ -16,6 +16,7 @@ import io.meridian.engine.queue.model.RetryDelay;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.http.Request;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.common.QueueToken;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class MessageOptions {
         return !hasPrefix(header.name(), PREFIX)
                 && !header.name().equalsIgnoreCase("Authorization")
                 && !header.name().equalsIgnoreCase("Cookie")
-                && !header.value().contains(QueryOptions.TOKEN);
+                && !header.value().contains(QueueToken.PARAMETER);
     }
 
     private Target targetOf(String prefix, Target base) {

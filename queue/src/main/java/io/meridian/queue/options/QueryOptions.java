@@ -4,6 +4,7 @@ package io.meridian.queue.options;
 import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.QueueError;
+import io.meridian.queue.common.QueueToken;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.List;
  * @param rest as the client sent it
  */
 record QueryOptions(List<Header> options, String rest) {
-    static final String TOKEN = "qstash_token";
-
     static QueryOptions of(String rawQuery) {
         List<Header> options = new ArrayList<>();
         List<String> rest = new ArrayList<>();
@@ -26,7 +25,7 @@ record QueryOptions(List<Header> options, String rest) {
             if (MessageOptions.hasPrefix(name, MessageOptions.PREFIX)) {
                 String value = parameter.substring(Math.min(equals + 1, parameter.length()));
                 options.add(new Header(decode(name), ForwardedHeaders.trim(decode(value))));
-            } else if (!name.equals(TOKEN)) {
+            } else if (!name.equals(QueueToken.PARAMETER)) {
                 rest.add(parameter);
             }
         }

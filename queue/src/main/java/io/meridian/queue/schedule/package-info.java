@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Cron expressions, and the dispatcher's part in firing a schedule's tick.
+ * The endpoints of schedules, cron expressions, and the dispatcher's part in firing a schedule's tick.
  *
  * <p>Start reading at {@link io.meridian.queue.schedule.Cron}.
  */

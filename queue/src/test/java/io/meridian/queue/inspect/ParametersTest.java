@@ -12,6 +12,8 @@ import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.http.Peer;
 import io.meridian.http.Request;
+import io.meridian.queue.paging.Cursors;
+import io.meridian.queue.paging.Parameters;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.net.InetSocketAddress;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.inspect;
+package io.meridian.queue.paging;
 
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;

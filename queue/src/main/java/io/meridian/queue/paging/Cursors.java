@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.inspect;
+package io.meridian.queue.paging;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
@@ -41,7 +41,7 @@ public final class Cursors {
         }
     }
 
-    static CommandException invalid() {
+    public static CommandException invalid() {
         return QueueError.INVALID.because("invalid cursor: pass the one from the previous page of the same list");
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.inspect;
+package io.meridian.queue.paging;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -164,7 +164,7 @@ public final class Parameters {
                 .toList();
     }
 
-    List<String> bounded(String name, List<String> values) {
+    public List<String> bounded(String name, List<String> values) {
         if (has(name) && (values.isEmpty() || values.size() > VALUES_MAX)) {
             throw invalid(name, "must have between 1 and " + VALUES_MAX + " values");
         }
@@ -193,14 +193,14 @@ public final class Parameters {
         return one(name).map(value -> numberOf(name, value));
     }
 
-    static long numberOf(String name, String value) {
+    public static long numberOf(String name, String value) {
         if (!isNumber(value)) {
             throw invalid(name, "must be an integer that is not negative, but is " + quoted(value));
         }
         return Long.parseLong(value);
     }
 
-    static boolean isNumber(String value) {
+    public static boolean isNumber(String value) {
         return !value.isEmpty() && value.length() <= DIGITS_MAX && value.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 
@@ -240,7 +240,7 @@ public final class Parameters {
         return value;
     }
 
-    static CommandException invalid(String name, String reason) {
+    public static CommandException invalid(String name, String reason) {
         return QueueError.INVALID.because("the parameter " + quoted(name) + " " + reason);
     }
 

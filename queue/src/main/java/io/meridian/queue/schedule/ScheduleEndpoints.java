@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.manage;
+package io.meridian.queue.schedule;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -25,12 +25,12 @@ import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.common.Sha256;
-import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.json.MessageJson;
 import io.meridian.queue.options.MessageOptions;
 import io.meridian.queue.options.PublishRequest;
-import io.meridian.queue.schedule.Cron;
+import io.meridian.queue.paging.NamedList;
+import io.meridian.queue.paging.Parameters;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class ScheduleEndpoints {
     /** The SDKs send PATCH, and the documentation says POST. */
     private static final Set<HttpMethod> PATCH_OR_POST = Set.of(HttpMethod.PATCH, HttpMethod.POST);
 
-    static final List<QueueEndpoint> ALL = List.of(
+    public static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.get("/v2/schedules", ScheduleEndpoints::list),
             QueueEndpoint.get("/v2/schedules/{id}", call -> Json.ok(jsonOf(call.run(new GetSchedule(idOf(call)))))),
             QueueEndpoint.delete("/v2/schedules/{id}", ScheduleEndpoints::delete),
@@ -112,9 +112,9 @@ public final class ScheduleEndpoints {
     }
 
     private static Response list(QueueCall call) {
-        Listing listing = new Listing(call, "omitBodies");
-        AtomicLong bodyBytesLeft = new AtomicLong(listing.parameters().flag("omitBodies") ? 0 : LISTED_BODY_BYTES_MAX);
-        return listing.respond(
+        NamedList list = new NamedList(call, "omitBodies");
+        AtomicLong bodyBytesLeft = new AtomicLong(list.parameters().flag("omitBodies") ? 0 : LISTED_BODY_BYTES_MAX);
+        return list.respond(
                 after -> {
                     SchedulePage page = call.run(new ListSchedules(after, bodyBytesLeft.get()));
                     page.schedules().forEach(each -> bodyBytesLeft.addAndGet(-each.bodyBytes()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.manage;
+package io.meridian.queue.paging;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.engine.queue.model.NamePage;
@@ -7,7 +7,6 @@ import io.meridian.engine.queue.model.Names;
 import io.meridian.http.HttpException;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
-import io.meridian.queue.inspect.Parameters;
 import io.meridian.queue.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
@@ -23,26 +22,30 @@ import java.util.stream.Stream;
  * that it was cut. With the parameter {@code count} the response is a part instead, and a header has the cursor of the
  * rest.
  */
-final class Listing {
+public final class NamedList {
     private static final String CURSOR_HEADER = "Upstash-Cursor";
     private static final int BYTES_MAX = 16 << 20;
     private static final int READS_MAX = 100;
 
     private final Parameters parameters;
 
-    /** @param others the list's own parameters */
-    Listing(QueueCall call, String... others) {
+    /** Reads a request that may also have these parameters of the list's own. */
+    public NamedList(QueueCall call, String... others) {
         this.parameters = Parameters.of(
                 call.request(),
                 Stream.concat(Stream.of("count", "cursor"), Stream.of(others)).collect(Collectors.toSet()));
     }
 
-    Parameters parameters() {
+    public Parameters parameters() {
         return parameters;
     }
 
-    /** @param pageAfter reads the items whose names sort after one */
-    <T> Response respond(
+    /**
+     * Reads and renders the list.
+     *
+     * @param pageAfter reads the items whose names sort after the given one
+     */
+    public <T> Response respond(
             Function<String, NamePage<T>> pageAfter, Function<T, String> name, Function<T, JsonNode> json) {
         int room = parameters.has("count") ? parameters.count(0) : Integer.MAX_VALUE;
         String cursor = parameters

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.inspect;
+package io.meridian.queue.paging;
 
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.inspect.Cursor;
@@ -30,7 +30,7 @@ public record Page<T>(List<T> matches, Optional<Cursor> rest) {
     }
 
     /** The source of messages, dead letters or events. */
-    static Source<Match> ofMessages(Filter filter, int bodyBytesMax) {
+    public static Source<Match> ofMessages(Filter filter, int bodyBytesMax) {
         return (cursor, count, bytesMax) -> new Search(filter, cursor, count, bytesMax, bodyBytesMax);
     }
 
