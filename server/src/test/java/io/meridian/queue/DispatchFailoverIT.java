@@ -87,7 +87,7 @@ class DispatchFailoverIT {
             Await.until("the renewals outlast a lease", () -> holder.syncs() - holder.failedSyncs() > before + 3);
 
             backlog.finishWithDuplicates();
-            assertThat(holder.attempts(Attempt.Verdict.DELIVERED)).isEqualTo(1);
+            assertThat(holder.attempts(Attempt.Outcome.DELIVERED)).isEqualTo(1);
         }
     }
 

@@ -284,14 +284,14 @@ class DispatchLimitsIT {
         backlog.receiver().await(1);
         backlog.publish(NODE, 5, 2);
         backlog.receiver().await(2);
-        long returned = stats.attempts(Attempt.Verdict.RETURNED);
+        long returned = stats.attempts(Attempt.Outcome.RETURNED);
         long normalBytes = setFreeBytesMin(store.freeBytes() * 3);
         try {
             awaitRefusal(backlog);
 
             backlog.respond(1);
 
-            Await.until("the lease has ended", () -> stats.attempts(Attempt.Verdict.RETURNED) > returned);
+            Await.until("the lease has ended", () -> stats.attempts(Attempt.Outcome.RETURNED) > returned);
             assertThat(backlog.receiver().requests()).hasSize(2);
         } finally {
             setFreeBytesMin(normalBytes);

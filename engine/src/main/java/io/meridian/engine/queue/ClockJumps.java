@@ -22,7 +22,7 @@ public final class ClockJumps {
     private static final long LETTERS_KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int VISITS_MAX = 1_000;
     private static final long AT_ONCE = 1;
-    private static final Timers.Alarm ALARM = Timers.Alarm.of(Timers.Kind.CLOCK_CORRECTION, 0);
+    private static final Alarm ALARM = Alarm.of(Alarm.Kind.CLOCK_CORRECTION, 0);
 
     private final QueueState queue;
     private final Tables tables;
@@ -43,7 +43,7 @@ public final class ClockJumps {
                     QueueTables.CORRECTION,
                     Key.ROOT,
                     Key.of(queue.nowMillis() + 1).bytes());
-            queue.timers().move(ALARM, 0, AT_ONCE);
+            queue.alarms().move(ALARM, 0, AT_ONCE);
         } else if (elapsedMillis > OVERDUE_MILLIS && !areLettersKept() && hasOverdueAlarm()) {
             totals.lettersKeptUntilMillis = queue.nowMillis() + LETTERS_KEPT_MILLIS;
         }
@@ -65,27 +65,27 @@ public final class ClockJumps {
         Key from =
                 tables.find(QueueTables.CORRECTION, Key.ROOT).map(Key::ofBytes).orElseGet(Key.ROOT::end);
         for (int i = 0; i < VISITS_MAX; i++) {
-            Tables.Row<Timers.Kind> row = tables.ascending(QueueTables.ALARMS, from, Key.ROOT.end())
+            Tables.Row<Alarm.Kind> row = tables.ascending(QueueTables.ALARMS, from, Key.ROOT.end())
                     .findFirst()
                     .orElse(null);
             if (row == null) {
                 tables.remove(QueueTables.CORRECTION, Key.ROOT);
                 return;
             }
-            correct(Timers.Alarm.in(row), row.key().firstNumber());
+            correct(Alarm.in(row), row.key().firstNumber());
             from = row.key().next();
         }
         tables.put(QueueTables.CORRECTION, Key.ROOT, from.bytes());
-        queue.timers().move(ALARM, 0, queue.nowMillis() + 1);
+        queue.alarms().move(ALARM, 0, queue.nowMillis() + 1);
     }
 
-    private void correct(Timers.Alarm alarm, long millis) {
+    private void correct(Alarm alarm, long millis) {
         switch (alarm.kind()) {
             case MESSAGE -> queue.messages().correctWait(alarm.number());
             case LEASE -> new Leases(queue, alarm.number()).correct();
             case LANE -> queue.lanes().save(queue.lanes().find(alarm.name()).orElseThrow());
             case DEDUPLICATION -> queue.publisher().correctWindow(alarm.name());
-            case FIFO_DELETION, LIMITS, CLOCK_CORRECTION -> queue.timers().move(alarm, millis, queue.nowMillis() + 1);
+            case FIFO_DELETION, LIMITS, CLOCK_CORRECTION -> queue.alarms().move(alarm, millis, queue.nowMillis() + 1);
             case CLAIMABLE, RETENTION -> {} // Every write sets these.
             default -> queue.extensions().forEach(extension -> extension.onClockCorrected(queue, alarm, millis));
         }

@@ -6,8 +6,8 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
@@ -22,7 +22,7 @@ public final class DeadLetters {
     }
 
     /** The caller records the letter's time in the message's progress. */
-    DeadLetter add(Message message, Answer last) {
+    DeadLetter add(Message message, DestinationResponse last) {
         DeadLetter letter = new DeadLetter(
                 queue.nowMillis(), message.number(), queue.isOverdrawn() ? last.withoutContent() : last.excerpt());
         queue.tables().put(QueueTables.DEAD_LETTERS, keyOf(letter), letter);

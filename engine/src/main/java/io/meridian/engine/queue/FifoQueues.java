@@ -7,6 +7,7 @@ import io.meridian.engine.queue.model.FifoQueue;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Progress.Stage;
+import io.meridian.engine.queue.model.QueueError;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,7 +40,7 @@ public final class FifoQueues {
     }
 
     private FifoQueue create(String name, long firstNumber) {
-        Publisher.requireAtMost(
+        QueueError.requireQuota(
                 "maxQueues", tables.rows(QueueTables.FIFO_QUEUES, Key.ROOT).count() + 1, queue.fifoQueuesMax());
         FifoQueue fifo = new FifoQueue(name, firstNumber, queue.nowMillis(), queue.nowMillis(), 1, false, 0, 0);
         tables.put(QueueTables.FIFO_QUEUES, Key.of(name), fifo);
@@ -62,7 +63,7 @@ public final class FifoQueues {
             tables.remove(QueueTables.FIFO_ADMITTED, Key.of(fifo.name()).then(number));
             queue.messages().cancel(queue.messages().get(number));
         }
-        cancelLine(new Timers.Alarm(Timers.Kind.FIFO_DELETION, queue.nextNumber(), fifo.name()), CANCELS_MAX);
+        cancelBacklog(new Alarm(Alarm.Kind.FIFO_DELETION, queue.nextNumber(), fifo.name()), CANCELS_MAX);
     }
 
     /**
@@ -70,27 +71,27 @@ public final class FifoQueues {
      *
      * @param deletion has the queue's name, and a number above those of all its messages
      */
-    void cancelLine(Timers.Alarm deletion, int countMax) {
+    void cancelBacklog(Alarm deletion, int countMax) {
         Key name = Key.of(deletion.name());
         Key end = name.then(deletion.number());
-        tables.ascending(QueueTables.FIFO_LINES, name, end)
+        tables.ascending(QueueTables.FIFO_BACKLOG, name, end)
                 .limit(countMax)
                 .forEach(row -> queue.messages().cancel(queue.messages().get(row.value())));
-        if (tables.ascending(QueueTables.FIFO_LINES, name, end).findFirst().isPresent()) {
-            queue.timers().move(deletion, 0, queue.nowMillis());
+        if (tables.ascending(QueueTables.FIFO_BACKLOG, name, end).findFirst().isPresent()) {
+            queue.alarms().move(deletion, 0, queue.nowMillis());
         }
     }
 
     void append(Message message) {
         String name = message.spec().queue();
         FifoQueue fifo = find(name).orElseGet(() -> create(name, message.number()));
-        tables.put(QueueTables.FIFO_LINES, placeOf(message), message.number());
+        tables.put(QueueTables.FIFO_BACKLOG, placeOf(message), message.number());
         admitAndSave(fifo.plus(1, 0));
     }
 
     /** Takes a message out of the line before its turn. It counts as lag until the caller releases it. */
     void skip(Message message) {
-        tables.remove(QueueTables.FIFO_LINES, placeOf(message));
+        tables.remove(QueueTables.FIFO_BACKLOG, placeOf(message));
     }
 
     /** Frees the place of a message that has ended, if it has a queue. */
@@ -121,13 +122,13 @@ public final class FifoQueues {
             return fifo;
         }
         if (progress.stage() == Stage.DELAYED) {
-            queue.timers().move(Messages.alarmOf(stored), progress.dueMillis(), 0);
+            queue.alarms().move(Messages.alarmOf(stored), progress.dueMillis(), 0);
         } else {
             queue.lanes().remove(stored);
         }
         queue.messages().save(stored.with(progress.at(Stage.QUEUED)));
         tables.remove(QueueTables.FIFO_ADMITTED, placeOf(stored.message()));
-        tables.put(QueueTables.FIFO_LINES, placeOf(stored.message()), number);
+        tables.put(QueueTables.FIFO_BACKLOG, placeOf(stored.message()), number);
         return fifo.plus(0, -1);
     }
 
@@ -139,7 +140,7 @@ public final class FifoQueues {
                 break;
             }
             Key place = placeOf(head.message());
-            tables.remove(QueueTables.FIFO_LINES, place);
+            tables.remove(QueueTables.FIFO_BACKLOG, place);
             tables.put(QueueTables.FIFO_ADMITTED, place, head.message().number());
             queue.messages().schedule(head);
             fifo = fifo.plus(0, 1);
@@ -149,7 +150,7 @@ public final class FifoQueues {
 
     private Optional<Long> headOf(FifoQueue fifo) {
         Key name = Key.of(fifo.name());
-        return tables.ascending(QueueTables.FIFO_LINES, name.then(fifo.firstNumber()), name.end())
+        return tables.ascending(QueueTables.FIFO_BACKLOG, name.then(fifo.firstNumber()), name.end())
                 .findFirst()
                 .map(Tables.Row::value);
     }

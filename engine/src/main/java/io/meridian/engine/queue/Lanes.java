@@ -61,7 +61,7 @@ public final class Lanes {
 
     private long insert(Message message, long ticket) {
         Lane lane = of(message.spec());
-        tables.put(QueueTables.LANE_LINES, Key.of(lane.name()).then(ticket), message.number());
+        tables.put(QueueTables.LANE_BACKLOG, Key.of(lane.name()).then(ticket), message.number());
         save(lane.plus(1, 0));
         return ticket;
     }
@@ -70,7 +70,7 @@ public final class Lanes {
     void remove(StoredMessage stored) {
         Lane lane = of(stored.spec());
         tables.remove(
-                QueueTables.LANE_LINES,
+                QueueTables.LANE_BACKLOG,
                 Key.of(lane.name()).then(stored.progress().ticket()));
         save(lane.plus(-1, 0));
     }
@@ -90,7 +90,7 @@ public final class Lanes {
     /** The first message of a lane that has a turn. It stays there until it is started or removed. */
     StoredMessage firstOf(String name) {
         return queue.messages()
-                .get(tables.first(QueueTables.LANE_LINES, Key.of(name))
+                .get(tables.first(QueueTables.LANE_BACKLOG, Key.of(name))
                         .orElseThrow()
                         .value());
     }
@@ -99,7 +99,7 @@ public final class Lanes {
     void start(StoredMessage stored) {
         Lane lane = of(stored.spec());
         tables.remove(
-                QueueTables.LANE_LINES,
+                QueueTables.LANE_BACKLOG,
                 Key.of(lane.name()).then(stored.progress().ticket()));
         tables.remove(QueueTables.TURNS, Key.of(lane.turn()));
         if (lane.limits().rate() > 0) {
@@ -138,7 +138,7 @@ public final class Lanes {
                 limits.rate() > 0 && lane.windowAt(queue.nowMillis()).count() >= limits.rate();
         long turn = updateTurn(lane, hasRoom && !isThrottled);
         long alarmMillis = hasRoom && isThrottled ? lane.windowEndMillis() : expiryOf(lane);
-        queue.timers().move(Timers.Alarm.of(Timers.Kind.LANE, lane.name()), lane.alarmMillis(), alarmMillis);
+        queue.alarms().move(Alarm.of(Alarm.Kind.LANE, lane.name()), lane.alarmMillis(), alarmMillis);
         if (lane.isIdle() && !lane.name().startsWith(Lane.FLOW)) {
             tables.remove(QueueTables.LANES, Key.of(lane.name()));
         } else {
@@ -163,7 +163,8 @@ public final class Lanes {
                 && lane.name().startsWith(Lane.FLOW)
                 && lane.controls().equals(Lane.Controls.NONE);
         return expires
-                ? Timers.coarse(Math.max(queue.nowMillis(), lane.windowEndMillis()) + IDLE_MILLIS, IDLE_STEP_MILLIS)
+                ? QueueAlarms.roundUp(
+                        Math.max(queue.nowMillis(), lane.windowEndMillis()) + IDLE_MILLIS, IDLE_STEP_MILLIS)
                 : 0;
     }
 }

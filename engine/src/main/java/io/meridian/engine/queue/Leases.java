@@ -3,10 +3,10 @@ package io.meridian.engine.queue;
 
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
 import java.util.ArrayList;
@@ -62,9 +62,9 @@ final class Leases {
     void renew(long sequence) {
         boolean isNeeded = tables.first(QueueTables.CLAIMS, Key.of(holder)).isPresent();
         long untilMillis = isNeeded ? queue.nowMillis() + Sync.LEASE_MILLIS : 0;
-        queue.timers()
+        queue.alarms()
                 .move(
-                        Timers.Alarm.of(Timers.Kind.LEASE, holder),
+                        Alarm.of(Alarm.Kind.LEASE, holder),
                         find().map(Lease::untilMillis).orElse(0L),
                         untilMillis);
         if (isNeeded) {
@@ -190,7 +190,7 @@ final class Leases {
     void correct() {
         long untilMillis = find().orElseThrow().untilMillis;
         if (untilMillis > queue.nowMillis() + Sync.LEASE_MILLIS) {
-            queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), untilMillis, 0);
+            queue.alarms().move(Alarm.of(Alarm.Kind.LEASE, holder), untilMillis, 0);
             extend(Sync.LEASE_MILLIS);
         }
     }
@@ -198,7 +198,7 @@ final class Leases {
     private void extend(long millis) {
         Lease longer = new Lease(find().orElseThrow().sequence, queue.nowMillis() + millis);
         tables.put(QueueTables.LEASES, Key.of(holder), longer);
-        queue.timers().move(Timers.Alarm.of(Timers.Kind.LEASE, holder), 0, longer.untilMillis);
+        queue.alarms().move(Alarm.of(Alarm.Kind.LEASE, holder), 0, longer.untilMillis);
     }
 
     /** Ends a claim whose result is lost; returns false if that has made its message fail. */
@@ -209,9 +209,10 @@ final class Leases {
         queue.messages()
                 .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));
         boolean isReturned = interruptions <= INTERRUPTIONS_MAX;
-        Answer lost = Answer.ofError("the delivery was interrupted " + interruptions + " times");
+        DestinationResponse lost =
+                DestinationResponse.ofError("the delivery was interrupted " + interruptions + " times");
         new Settlement(queue)
-                .settle(isReturned ? Attempt.returned(claim, 0) : new Attempt(claim, Attempt.Verdict.FATAL, 0, lost));
+                .settle(isReturned ? Attempt.returned(claim, 0) : new Attempt(claim, Attempt.Outcome.FATAL, 0, lost));
         return isReturned;
     }
 

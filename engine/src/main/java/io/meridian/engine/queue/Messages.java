@@ -3,9 +3,9 @@ package io.meridian.engine.queue;
 
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DailyCounts;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -85,7 +85,7 @@ public final class Messages {
         long dueMillis = correctedDueOf(given);
         StoredMessage stored = given.with(given.progress().withDue(dueMillis));
         if (dueMillis > queue.nowMillis()) {
-            queue.timers().move(alarmOf(stored), 0, dueMillis);
+            queue.alarms().move(alarmOf(stored), 0, dueMillis);
             save(stored.with(stored.progress().at(Stage.DELAYED)));
         } else {
             save(stored.with(stored.progress().ready(queue.lanes().append(stored.message()))));
@@ -96,7 +96,7 @@ public final class Messages {
     void correctWait(long number) {
         StoredMessage stored = get(number);
         if (correctedDueOf(stored) != stored.progress().dueMillis()) {
-            queue.timers().move(alarmOf(stored), stored.progress().dueMillis(), 0);
+            queue.alarms().move(alarmOf(stored), stored.progress().dueMillis(), 0);
             schedule(stored);
         }
     }
@@ -123,8 +123,8 @@ public final class Messages {
         return nowMillis + Math.min(dueMillis - (restarts ? beganMillis : nowMillis), RETRY_MILLIS_MAX);
     }
 
-    static Timers.Alarm alarmOf(StoredMessage stored) {
-        return Timers.Alarm.of(Timers.Kind.MESSAGE, stored.message().number());
+    static Alarm alarmOf(StoredMessage stored) {
+        return Alarm.of(Alarm.Kind.MESSAGE, stored.message().number());
     }
 
     /** Ends a message's delay; returns false if it is not waiting for one. */
@@ -132,7 +132,7 @@ public final class Messages {
         if (stored.progress().stage() != Stage.DELAYED) {
             return false;
         }
-        queue.timers().move(alarmOf(stored), stored.progress().dueMillis(), 0);
+        queue.alarms().move(alarmOf(stored), stored.progress().dueMillis(), 0);
         schedule(stored.with(stored.progress().withDue(queue.nowMillis())));
         return true;
     }
@@ -153,16 +153,16 @@ public final class Messages {
                 return true;
             }
             case QUEUED -> queue.fifoQueues().skip(stored.message());
-            case DELAYED -> queue.timers().move(alarmOf(stored), progress.dueMillis(), 0);
+            case DELAYED -> queue.alarms().move(alarmOf(stored), progress.dueMillis(), 0);
             case READY -> queue.lanes().remove(stored);
             case DELIVERED, FAILED, CANCELED -> throw new IllegalStateException("the message has ended");
         }
-        finish(requested, Stage.CANCELED, Answer.NONE);
+        finish(requested, Stage.CANCELED, DestinationResponse.NONE);
         return true;
     }
 
     /** Ends a message that is in no line and has no claim. */
-    void finish(StoredMessage stored, Stage end, Answer last) {
+    void finish(StoredMessage stored, Stage end, DestinationResponse last) {
         queue.totals().unfinished--;
         queue.totals()
                 .count(new DailyCounts(
@@ -172,15 +172,16 @@ public final class Messages {
                         end == Stage.FAILED ? 1 : 0,
                         end == Stage.CANCELED ? 1 : 0,
                         0));
-        Optional<Answer> status = end == Stage.DELIVERED ? Optional.of(last.withoutContent()) : Optional.empty();
+        Optional<DestinationResponse> status =
+                end == Stage.DELIVERED ? Optional.of(last.withoutContent()) : Optional.empty();
         StoredMessage ended = logged(stored.with(stored.progress().at(end)), Event.State.valueOf(end.name()), status);
         save(ended);
-        releaseIfSettled(ended);
+        releaseIfFinished(ended);
         if (stored.message().parent() != 0) {
             StoredMessage parent = get(stored.message().parent());
             parent = parent.with(parent.progress().plusCallbacks(-1));
             save(parent);
-            releaseIfSettled(parent);
+            releaseIfFinished(parent);
         }
         for (QueueExtension extension : queue.extensions()) {
             extension.onFinished(queue, ended, last);
@@ -188,7 +189,7 @@ public final class Messages {
     }
 
     /** Gives up a message's place in its FIFO queue once it and its callbacks have ended. */
-    private void releaseIfSettled(StoredMessage stored) {
+    private void releaseIfFinished(StoredMessage stored) {
         if (stored.progress().stage().isFinal() && stored.progress().pendingCallbacks() == 0) {
             queue.fifoQueues().release(stored.message());
             queue.retention().retireIfUnused(stored, queue.nowMillis());
@@ -200,7 +201,7 @@ public final class Messages {
     }
 
     /** Adds an event to the log. The caller saves the result. */
-    StoredMessage logged(StoredMessage stored, Event.State state, Optional<Answer> answer) {
+    StoredMessage logged(StoredMessage stored, Event.State state, Optional<DestinationResponse> response) {
         boolean isOfAttempt = state == Event.State.ACTIVE || state == Event.State.ERROR || state == Event.State.RETRY;
         if (isOfAttempt && queue.isFull()) {
             // Retries cannot be refused, and their events would grow a full database many times over.
@@ -223,7 +224,7 @@ public final class Messages {
                         queue.nowMillis(),
                         state,
                         nextMillis,
-                        answer));
+                        response));
         long bytes = progress.history().bytes() + Retention.ROW_BYTES + tables.sizeOf(QueueTables.EVENTS, key);
         return stored.with(progress.withHistory(new Progress.History(number, bytes)));
     }

@@ -33,7 +33,7 @@ public final class Publisher {
     private final QueueState queue;
 
     /** The first message with a deduplication id. */
-    record Seen(String messageId, long sinceMillis, long untilMillis) {}
+    record DeduplicationEntry(String messageId, long sinceMillis, long untilMillis) {}
 
     Publisher(QueueState queue) {
         this.queue = queue;
@@ -48,7 +48,7 @@ public final class Publisher {
         String name = spec.target().url();
         UrlGroup group = groupOf(name);
         long copiedBytes = bytesOfCopies(spec, group);
-        requireAtMost("maxFanOutSize", copiedBytes, FAN_OUT_BYTES_MAX);
+        QueueError.requireQuota("maxFanOutSize", copiedBytes, FAN_OUT_BYTES_MAX);
         queue.reserve(copiedBytes);
         List<Receipt> receipts = new ArrayList<>();
         for (UrlGroup.Endpoint endpoint : group.endpoints()) {
@@ -84,9 +84,10 @@ public final class Publisher {
                 .deduplication()
                 .map(given -> keyOf(given, endpointUrl))
                 .orElse("");
-        Optional<Seen> seen = id.isEmpty() ? Optional.empty() : queue.tables().find(QueueTables.SEEN, Key.of(id));
-        if (seen.isPresent() && queue.nowMillis() < seen.get().untilMillis) {
-            return new Receipt(seen.get().messageId, endpointUrl, true);
+        Optional<DeduplicationEntry> entry =
+                id.isEmpty() ? Optional.empty() : queue.tables().find(QueueTables.DEDUPLICATION, Key.of(id));
+        if (entry.isPresent() && queue.nowMillis() < entry.get().untilMillis) {
+            return new Receipt(entry.get().messageId, endpointUrl, true);
         }
         long dueMillis = publication.dueMillis(queue.nowMillis());
         checkQuotas(publication.spec(), dueMillis);
@@ -96,7 +97,7 @@ public final class Publisher {
         if (!id.isEmpty()) {
             beginWindow(
                     id,
-                    seen,
+                    entry,
                     messageId,
                     publication.deduplication().orElseThrow().windowMillis());
         }
@@ -109,36 +110,37 @@ public final class Publisher {
         return given.kind().ordinal() + " " + endpointUrl + " " + given.id();
     }
 
-    private void beginWindow(String id, Optional<Seen> old, String messageId, long windowMillis) {
-        Seen first = new Seen(messageId, queue.nowMillis(), queue.nowMillis() + windowMillis);
-        queue.tables().put(QueueTables.SEEN, Key.of(id), first);
-        queue.timers()
+    private void beginWindow(String id, Optional<DeduplicationEntry> old, String messageId, long windowMillis) {
+        DeduplicationEntry first =
+                new DeduplicationEntry(messageId, queue.nowMillis(), queue.nowMillis() + windowMillis);
+        queue.tables().put(QueueTables.DEDUPLICATION, Key.of(id), first);
+        queue.alarms()
                 .move(
-                        Timers.Alarm.of(Timers.Kind.DEDUPLICATION, id),
+                        Alarm.of(Alarm.Kind.DEDUPLICATION, id),
                         old.map(Publisher::expiryOf).orElse(0L),
                         expiryOf(first));
     }
 
     /** Restarts a deduplication window that a clock which was ahead has begun. */
     void correctWindow(String id) {
-        Seen seen = queue.tables().get(QueueTables.SEEN, Key.of(id));
-        if (seen.sinceMillis > queue.nowMillis()) {
-            beginWindow(id, Optional.of(seen), seen.messageId, seen.untilMillis - seen.sinceMillis);
+        DeduplicationEntry entry = queue.tables().get(QueueTables.DEDUPLICATION, Key.of(id));
+        if (entry.sinceMillis > queue.nowMillis()) {
+            beginWindow(id, Optional.of(entry), entry.messageId, entry.untilMillis - entry.sinceMillis);
         }
     }
 
-    private static long expiryOf(Seen seen) {
-        return Timers.coarse(seen.untilMillis, EXPIRY_STEP_MILLIS);
+    private static long expiryOf(DeduplicationEntry entry) {
+        return QueueAlarms.roundUp(entry.untilMillis, EXPIRY_STEP_MILLIS);
     }
 
     void expire(String deduplicationId) {
-        queue.tables().remove(QueueTables.SEEN, Key.of(deduplicationId));
+        queue.tables().remove(QueueTables.DEDUPLICATION, Key.of(deduplicationId));
     }
 
     /** Throws if one more message like this would exceed a quota. */
     public void checkQuotas(MessageSpec spec, long dueMillis) {
         QueueLimits limits = queue.limits();
-        requireAtMost("maxMessageSize", spec.body().length(), limits.messageBytes());
+        QueueError.requireQuota("maxMessageSize", spec.body().length(), limits.messageBytes());
         checkQuotas(spec.target(), dueMillis - queue.nowMillis());
         spec.callback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
         spec.failureCallback().ifPresent(callback -> checkQuotas(callback.target(), callback.delayMillis()));
@@ -156,25 +158,13 @@ public final class Publisher {
     /** Throws if a request has too many retries, or too long a delay. */
     public void checkQuotas(Target target, long delayMillis) {
         QueueLimits limits = queue.limits();
-        requireAtMost("maxRetries", target.retries(), limits.retries());
-        requireAtMost(
+        QueueError.requireQuota("maxRetries", target.retries(), limits.retries());
+        QueueError.requireQuota(
                 "maxDelay",
                 Math.ceilDiv(delayMillis, 1_000),
                 Math.ceilDiv(limits.delayMillis(), 1_000),
                 delayMillis > WRONG_UNIT_DELAY_MILLIS
                         ? " seconds (Upstash-Not-Before is in Unix seconds)"
                         : " seconds");
-    }
-
-    /** Throws QStash's error for a quota. */
-    public static void requireAtMost(String quota, long value, long limit) {
-        requireAtMost(quota, value, limit, "");
-    }
-
-    private static void requireAtMost(String quota, long value, long limit, String suffix) {
-        if (value > limit) {
-            throw QueueError.PRECONDITION.because(
-                    "quota " + quota + " exceeded, current limit: " + limit + ", got: " + value + suffix);
-        }
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.DestinationResponse;
 
 /** A feature that builds on messages, such as schedules and workflows. Its methods run within an operation. */
 public interface QueueExtension {
@@ -32,10 +32,10 @@ public interface QueueExtension {
     default void onResumed(QueueState queue) {}
 
     /** Handles an alarm if its kind is this feature's. The alarm has been removed. */
-    default void onAlarm(QueueState queue, Timers.Alarm alarm) {}
+    default void onAlarm(QueueState queue, Alarm alarm) {}
 
     /** Brings a future alarm of this feature forward if a wrong clock has set it; see {@link ClockJumps}. */
-    default void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {}
+    default void onClockCorrected(QueueState queue, Alarm alarm, long alarmMillis) {}
 
     /** May correct the dispatcher's verdict on an attempt, and records what it needs of it. */
     default Attempt review(QueueState queue, StoredMessage message, Attempt attempt) {
@@ -43,7 +43,7 @@ public interface QueueExtension {
     }
 
     /** Reacts to a message's end, after it has been saved. */
-    default void onFinished(QueueState queue, StoredMessage message, Answer last) {}
+    default void onFinished(QueueState queue, StoredMessage message, DestinationResponse last) {}
 
     /** May change what is sent for a message. Runs within a query. */
     default Delivery prepare(QueueState queue, Delivery delivery) {

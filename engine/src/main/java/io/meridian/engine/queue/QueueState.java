@@ -25,7 +25,7 @@ public final class QueueState {
     private final List<QueueExtension> extensions;
     private final Tables tables;
     private final long nowMillis;
-    private final Timers timers;
+    private final QueueAlarms alarms;
     private final List<DueTick> dueTicks = new ArrayList<>();
     private Totals totals;
     private boolean waivesSharedQuotas;
@@ -37,7 +37,7 @@ public final class QueueState {
         this.nowMillis = keys.nowMillis();
         this.usageBefore = keys.usage();
         this.totals = new Totals(tables, nowMillis, usageBefore);
-        this.timers = new Timers(tables);
+        this.alarms = new QueueAlarms(tables);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class QueueState {
             boolean isClaimable = lanes().hasClaimable();
             if (isClaimable != totals.isClaimable) {
                 totals.isClaimable = isClaimable;
-                timers.setClaimable(isClaimable);
+                alarms.setClaimable(isClaimable);
             }
             retention().setAlarm();
             extensions.forEach(extension -> extension.afterWrite(this));
@@ -130,12 +130,12 @@ public final class QueueState {
     /** Makes the leader send a {@link Sync} soon, which stores its limits. For a write that has brought none. */
     public void requestLimits() {
         if (!lanes().hasClaimable()) {
-            timers.move(Timers.Alarm.of(Timers.Kind.LIMITS, 0), 0, Timers.coarse(nowMillis, LIMITS_REFRESH_MILLIS));
+            alarms.move(Alarm.of(Alarm.Kind.LIMITS, 0), 0, QueueAlarms.roundUp(nowMillis, LIMITS_REFRESH_MILLIS));
         }
     }
 
-    public Timers timers() {
-        return timers;
+    public QueueAlarms alarms() {
+        return alarms;
     }
 
     public Publisher publisher() {

@@ -17,7 +17,7 @@ import io.meridian.engine.queue.model.UrlGroup;
 /** The tables of messages. They have the tags up to 63, schedules those up to 95, and workflows those up to 127. */
 public final class QueueTables {
     /** The kinds of the alarms, by time, kind, number and name. */
-    static final Table<Timers.Kind> ALARMS = Table.of(Alarms.TAG, Timers.Kind.class);
+    static final Table<Alarm.Kind> ALARMS = Table.of(Alarms.TAG, Alarm.Kind.class);
 
     /** One row. */
     static final Table<Totals.Stored> TOTALS = Table.of(1, Totals.Stored.class);
@@ -44,7 +44,7 @@ public final class QueueTables {
     public static final Table<FifoQueue> FIFO_QUEUES = Table.of(8, FifoQueue.class);
 
     /** The numbers of QUEUED messages, by queue and number. */
-    static final Table<Long> FIFO_LINES = Table.of(9, Long.class);
+    static final Table<Long> FIFO_BACKLOG = Table.of(9, Long.class);
     /** The numbers of the messages that FIFO queues have admitted, by queue and number. */
     static final Table<Long> FIFO_ADMITTED = Table.of(17, Long.class);
 
@@ -52,7 +52,7 @@ public final class QueueTables {
     public static final Table<Lane> LANES = Table.of(10, Lane.class);
 
     /** The numbers of READY messages, by lane and ticket. */
-    static final Table<Long> LANE_LINES = Table.of(11, Long.class);
+    static final Table<Long> LANE_BACKLOG = Table.of(11, Long.class);
 
     /** The names of the lanes that can send now, by turn. */
     static final Table<String> TURNS = Table.of(12, String.class);
@@ -64,7 +64,7 @@ public final class QueueTables {
     static final Table<Claim> CLAIMS = Table.of(14, Claim.class);
 
     /** By deduplication id. */
-    static final Table<Publisher.Seen> SEEN = Table.of(15, Publisher.Seen.class);
+    static final Table<Publisher.DeduplicationEntry> DEDUPLICATION = Table.of(15, Publisher.DeduplicationEntry.class);
 
     /** By name. */
     public static final Table<UrlGroup> URL_GROUPS = Table.of(16, UrlGroup.class);

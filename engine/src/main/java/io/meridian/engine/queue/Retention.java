@@ -120,7 +120,7 @@ public final class Retention {
                 nextLetterExpiryMillis(),
                 totals.logBytes == 0 ? Alarms.NEVER : expiryOf(oldestRetired().value()));
         long dueMillis = alarmMillisOf(expiryMillis);
-        queue.timers().move(Timers.Alarm.of(Timers.Kind.RETENTION, 0), totals.retentionAlarmMillis, dueMillis);
+        queue.alarms().move(Alarm.of(Alarm.Kind.RETENTION, 0), totals.retentionAlarmMillis, dueMillis);
         totals.retentionAlarmMillis = dueMillis;
     }
 
@@ -128,6 +128,6 @@ public final class Retention {
     public static long alarmMillisOf(long expiryMillis) {
         return expiryMillis == Alarms.NEVER
                 ? 0
-                : expiryMillis == AT_ONCE ? AT_ONCE : Timers.coarse(expiryMillis, STEP_MILLIS);
+                : expiryMillis == AT_ONCE ? AT_ONCE : QueueAlarms.roundUp(expiryMillis, STEP_MILLIS);
     }
 }

@@ -3,10 +3,10 @@ package io.meridian.engine.queue;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Progress.Stage;
@@ -34,9 +34,9 @@ final class Settlement {
                         QueueTables.CLAIMS,
                         Key.of(progress.holder()).then(stored.message().number()));
         queue.lanes().end(stored.spec());
-        if (progress.isCancelRequested() && reported.verdict() != Attempt.Verdict.DELIVERED) {
-            messages.finish(stored, Stage.CANCELED, reported.answer());
-        } else if (reported.verdict() == Attempt.Verdict.RETURNED) {
+        if (progress.isCancelRequested() && reported.outcome() != Attempt.Outcome.DELIVERED) {
+            messages.finish(stored, Stage.CANCELED, reported.response());
+        } else if (reported.outcome() == Attempt.Outcome.RETURNED) {
             putBack(stored, reported.retryDelayMillis());
         } else {
             Attempt attempt = reported;
@@ -59,15 +59,15 @@ final class Settlement {
     }
 
     private void conclude(StoredMessage attempted, Attempt attempt) {
-        Answer answer = attempt.answer();
-        StoredMessage stored = notify(attempted, attempted.spec().callback(), answer, "");
-        if (attempt.verdict() == Attempt.Verdict.DELIVERED) {
-            messages.finish(stored, Stage.DELIVERED, answer);
+        DestinationResponse response = attempt.response();
+        StoredMessage stored = publishCallback(attempted, attempted.spec().callback(), response, "");
+        if (attempt.outcome() == Attempt.Outcome.DELIVERED) {
+            messages.finish(stored, Stage.DELIVERED, response);
             return;
         }
-        stored = messages.logged(stored, Event.State.ERROR, Optional.of(answer.excerpt()));
+        stored = messages.logged(stored, Event.State.ERROR, Optional.of(response.excerpt()));
         Progress progress = stored.progress();
-        if (attempt.verdict() == Attempt.Verdict.RETRYABLE
+        if (attempt.outcome() == Attempt.Outcome.RETRYABLE
                 && progress.retried() < stored.spec().target().retries()) {
             Progress next =
                     progress.withAttempts(queue.nowMillis() + attempt.retryDelayMillis(), progress.retried() + 1, 0);
@@ -75,33 +75,33 @@ final class Settlement {
             return;
         }
         if (stored.spec().workflow().isEmpty()) {
-            DeadLetter letter = queue.deadLetters().add(stored.message(), answer);
-            stored = notify(
+            DeadLetter letter = queue.deadLetters().add(stored.message(), response);
+            stored = publishCallback(
                     stored.with(progress.withDeadMillis(letter.millis())),
                     stored.spec().failureCallback(),
-                    answer,
+                    response,
                     letter.id());
         }
-        messages.finish(stored, Stage.FAILED, answer);
+        messages.finish(stored, Stage.FAILED, response);
     }
 
     /** Publishes a report to a callback, if there is one. The caller saves the result. */
-    private StoredMessage notify(
-            StoredMessage source, Optional<Callback> callback, Answer answer, String deadLetterId) {
+    private StoredMessage publishCallback(
+            StoredMessage source, Optional<Callback> callback, DestinationResponse response, String deadLetterId) {
         if (callback.isEmpty() || source.spec().workflow().isPresent()) {
             return source;
         }
         // Nothing can refuse an attempt, and the reports of all requests in flight could take gigabytes.
         boolean isCut = queue.isOverdrawn();
         Bytes body = source.spec().body();
-        Bytes quoted = isCut ? body.slice(0, Math.min(body.length(), Answer.EXCERPT_BYTES)) : body;
-        Bytes report = Reports.begin(source, isCut ? answer.excerpt() : answer, quoted)
+        Bytes quoted = isCut ? body.slice(0, Math.min(body.length(), DestinationResponse.EXCERPT_BYTES)) : body;
+        Bytes callbackBody = CallbackMessages.beginBody(source, isCut ? response.excerpt() : response, quoted)
                 .field("dlqId", deadLetterId)
                 .close('}')
                 .toBytes();
         boolean holdsPlace = !source.spec().queue().isEmpty();
         messages.add(
-                Reports.messageFor(callback.get(), source.spec(), report),
+                CallbackMessages.of(callback.get(), source.spec(), callbackBody),
                 queue.nowMillis() + callback.get().delayMillis(),
                 true,
                 holdsPlace ? source.message().number() : 0);

@@ -78,7 +78,7 @@ public record Sync(
     private int handleAlarms(QueueState queue) {
         int expiredLeases = 0;
         for (int i = 0; i < ALARMS_MAX && queue.dueTicks().size() < TICKS_MAX; i++) {
-            Timers.Alarm alarm = queue.timers().takeDue(queue.nowMillis()).orElse(null);
+            Alarm alarm = queue.alarms().takeDue(queue.nowMillis()).orElse(null);
             if (alarm == null) {
                 break;
             }
@@ -91,7 +91,7 @@ public record Sync(
                     }
                 }
                 case LANE -> queue.lanes().onAlarm(alarm.name());
-                case FIFO_DELETION -> queue.fifoQueues().cancelLine(alarm, 1);
+                case FIFO_DELETION -> queue.fifoQueues().cancelBacklog(alarm, 1);
                 case DEDUPLICATION -> queue.publisher().expire(alarm.name());
                 case LIMITS -> {} // Every write of the dispatcher stores them.
                 case CLOCK_CORRECTION -> new ClockJumps(queue).continueCorrection();

@@ -22,7 +22,7 @@ final class QueueInvariants {
     private final Tables tables;
     private final Totals.Stored totals;
     private final List<StoredMessage> messages;
-    private final List<Tables.Row<Timers.Kind>> alarms;
+    private final List<Tables.Row<Alarm.Kind>> alarms;
 
     private QueueInvariants(QueueState queue) {
         this.queue = queue;
@@ -59,14 +59,14 @@ final class QueueInvariants {
         return numbersOf(stored -> stored.progress().stage() == stage);
     }
 
-    private List<Long> timesOf(Timers.Alarm alarm) {
+    private List<Long> timesOf(Alarm alarm) {
         return alarms.stream()
-                .filter(row -> Timers.Alarm.in(row).equals(alarm))
+                .filter(row -> Alarm.in(row).equals(alarm))
                 .map(row -> row.key().firstNumber())
                 .toList();
     }
 
-    private long countOf(Timers.Kind kind) {
+    private long countOf(Alarm.Kind kind) {
         return alarms.stream().filter(row -> row.value() == kind).count();
     }
 
@@ -77,17 +77,17 @@ final class QueueInvariants {
         assertThat(totals.active()).isLessThanOrEqualTo(totals.limits().parallelism());
         assertThat(values(QueueTables.DEAD_LETTERS)).hasSize((int) totals.deadLetters());
         assertThat(numbersOf(stored -> stored.progress().deadMillis() != 0)).hasSize((int) totals.deadLetters());
-        assertThat(countOf(Timers.Kind.CLAIMABLE)).isEqualTo(queue.lanes().hasClaimable() ? 1 : 0);
-        assertThat(countOf(Timers.Kind.DEDUPLICATION))
-                .isEqualTo(values(QueueTables.SEEN).size());
+        assertThat(countOf(Alarm.Kind.CLAIMABLE)).isEqualTo(queue.lanes().hasClaimable() ? 1 : 0);
+        assertThat(countOf(Alarm.Kind.DEDUPLICATION))
+                .isEqualTo(values(QueueTables.DEDUPLICATION).size());
     }
 
     private void checkStages() {
-        assertThat(values(QueueTables.FIFO_LINES)).containsExactlyInAnyOrderElementsOf(numbersAt(Stage.QUEUED));
-        assertThat(values(QueueTables.LANE_LINES)).containsExactlyInAnyOrderElementsOf(numbersAt(Stage.READY));
+        assertThat(values(QueueTables.FIFO_BACKLOG)).containsExactlyInAnyOrderElementsOf(numbersAt(Stage.QUEUED));
+        assertThat(values(QueueTables.LANE_BACKLOG)).containsExactlyInAnyOrderElementsOf(numbersAt(Stage.READY));
         assertThat(values(QueueTables.CLAIMS).stream().map(Claim::message))
                 .containsExactlyInAnyOrderElementsOf(numbersAt(Stage.ACTIVE));
-        assertThat(countOf(Timers.Kind.MESSAGE))
+        assertThat(countOf(Alarm.Kind.MESSAGE))
                 .isEqualTo(numbersAt(Stage.DELAYED).size());
         for (StoredMessage stored : messages) {
             Message message = stored.message();
@@ -110,8 +110,9 @@ final class QueueInvariants {
         assertThat(lanes.stream().mapToInt(Lane::active).sum()).isEqualTo(totals.active());
         List<String> withTurn = new ArrayList<>();
         for (Lane lane : lanes) {
-            assertThat(tables.rows(QueueTables.LANE_LINES, Key.of(lane.name()))).hasSize((int) lane.waiting());
-            List<Long> times = timesOf(Timers.Alarm.of(Timers.Kind.LANE, lane.name()));
+            assertThat(tables.rows(QueueTables.LANE_BACKLOG, Key.of(lane.name())))
+                    .hasSize((int) lane.waiting());
+            List<Long> times = timesOf(Alarm.of(Alarm.Kind.LANE, lane.name()));
             assertThat(times).isEqualTo(lane.alarmMillis() == 0 ? List.of() : List.of(lane.alarmMillis()));
             if (lane.turn() != 0) {
                 withTurn.add(lane.name());
@@ -129,9 +130,9 @@ final class QueueInvariants {
     private void checkLeases() {
         List<Tables.Row<Leases.Lease>> leases =
                 tables.rows(QueueTables.LEASES, Key.ROOT).toList();
-        assertThat(countOf(Timers.Kind.LEASE)).isEqualTo(leases.size());
+        assertThat(countOf(Alarm.Kind.LEASE)).isEqualTo(leases.size());
         for (Tables.Row<Leases.Lease> lease : leases) {
-            assertThat(timesOf(Timers.Alarm.of(Timers.Kind.LEASE, lease.key().firstNumber())))
+            assertThat(timesOf(Alarm.of(Alarm.Kind.LEASE, lease.key().firstNumber())))
                     .containsExactly(lease.value().untilMillis());
         }
         for (long number : numbersAt(Stage.ACTIVE)) {
@@ -163,7 +164,7 @@ final class QueueInvariants {
                         numbersOf(stored -> stored.progress().stage().isFinal()
                                 && stored.progress().deadMillis() == 0
                                 && stored.progress().pendingCallbacks() == 0));
-        assertThat(countOf(Timers.Kind.RETENTION)).isEqualTo(retired.isEmpty() && totals.deadLetters() == 0 ? 0 : 1);
+        assertThat(countOf(Alarm.Kind.RETENTION)).isEqualTo(retired.isEmpty() && totals.deadLetters() == 0 ? 0 : 1);
         int linkedEvents = 0;
         for (StoredMessage stored : messages) {
             for (long number = stored.progress().history().lastEvent(); number != 0; linkedEvents++) {

@@ -13,10 +13,10 @@ import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.manage.FifoQueueOperations;
 import io.meridian.engine.queue.manage.FlowControlOperations;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.Lane;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -220,9 +220,9 @@ class QueueSimulationTest {
         }
 
         private Attempt attemptOf(Claim claim) {
-            Attempt.Verdict verdict =
-                    random.nextBoolean() ? Attempt.Verdict.DELIVERED : oneOf(List.of(Attempt.Verdict.values()));
-            return new Attempt(claim, verdict, random.nextInt(2) * 700L, Answer.ofError("simulated"));
+            Attempt.Outcome outcome =
+                    random.nextBoolean() ? Attempt.Outcome.DELIVERED : oneOf(List.of(Attempt.Outcome.values()));
+            return new Attempt(claim, outcome, random.nextInt(2) * 700L, DestinationResponse.ofError("simulated"));
         }
 
         /** The limits of the lanes never change here, so they hold at all times. */

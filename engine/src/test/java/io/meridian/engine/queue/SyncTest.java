@@ -11,10 +11,10 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.inspect.MessageOperations;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress.Stage;
@@ -89,7 +89,7 @@ class SyncTest {
 
         Sync first = new Sync(HOLDER, 1, List.of(), Optional.empty(), 10, true, Long.MAX_VALUE, 3_000);
         assertThat(queue.run(first).claims()).isEmpty();
-        var _ = queue.sync(1, 0, new Attempt(claim, Attempt.Verdict.DELIVERED, 0, Answer.NONE));
+        var _ = queue.sync(1, 0, new Attempt(claim, Attempt.Outcome.DELIVERED, 0, DestinationResponse.NONE));
         queue.redis.pass(3_000);
 
         assertThat(bodies(queue.claim())).containsExactly("lost");
@@ -147,10 +147,10 @@ class SyncTest {
         Delivery delivery = queue.claim().getFirst();
         queue.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
 
-        queue.respond(delivery, new Answer(200, List.of(), Bytes.of(large), ""));
+        queue.respond(delivery, new DestinationResponse(200, List.of(), Bytes.of(large), ""));
 
         assertThat(queue.claim().getFirst().body().get().toString())
-                .hasSizeLessThan(4 * Answer.EXCERPT_BYTES)
+                .hasSizeLessThan(4 * DestinationResponse.EXCERPT_BYTES)
                 .contains("\"bodyTruncated\":true", "\"sourceBodyTruncated\":true");
     }
 

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Reports the databases of one replica whose alarms are due, while the replica leads its group.
  *
  * <p>It reads the alarms when one has become earlier, when the leader has changed, and when the earliest is due. It
- * sets a timer only for the next few seconds, so that a jump of the clock delays nothing beyond the next {@link #tick}.
+ * sets a timer only for the next few seconds, so that a jump of the clock delays nothing beyond the next {@link #poll}.
  *
  * <p>Once the group's clock has been set back, it reports every database that has an alarm, because a wrong clock may
  * have set that; see {@link ClockJumps}. It does not know what other processes have done, so it does that again after
  * a restart.
  */
 final class AlarmWatch {
-    /** How far ahead timers are set and sleeping databases are woken. It must exceed the period of {@link #tick}. */
+    /** How far ahead timers are set and sleeping databases are woken. It must exceed the period of {@link #poll}. */
     private static final long HORIZON_MILLIS = 3_000;
 
     /** How soon a new leader that cannot be read yet is tried again. */
@@ -35,7 +35,7 @@ final class AlarmWatch {
     private static final long GRACE_MILLIS = 4_000;
 
     /** How often distant alarms are read, to notice that the clock has been set back. */
-    private static final int TICKS_PER_CLOCK_CHECK = 10;
+    private static final int POLLS_PER_CLOCK_CHECK = 10;
 
     /** A database ignores a report while it has a write in flight, which may be from before the correction. */
     private static final int REPORTS_PER_CORRECTION = 2;
@@ -52,8 +52,8 @@ final class AlarmWatch {
     private volatile boolean looksAhead;
     private volatile long leaderChangeNanos = System.nanoTime();
 
-    /** Used only by {@link #tick}. */
-    private long ticks;
+    /** Used only by {@link #poll}. */
+    private long polls;
 
     // Used by one scan at a time.
     private long seenAheadMillis;
@@ -105,8 +105,8 @@ final class AlarmWatch {
     }
 
     /** Call it about once a second, on any thread. It costs nothing while there is no alarm. */
-    void tick(long nowMillis) {
-        boolean checksClock = ++ticks % TICKS_PER_CLOCK_CHECK == 0 && earliestMillis != Alarms.NEVER;
+    void poll(long nowMillis) {
+        boolean checksClock = ++polls % POLLS_PER_CLOCK_CHECK == 0 && earliestMillis != Alarms.NEVER;
         if (checksClock || earliestMillis - HORIZON_MILLIS <= nowMillis) {
             looksAhead = true;
             refresh();

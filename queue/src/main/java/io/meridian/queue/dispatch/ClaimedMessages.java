@@ -8,9 +8,9 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.SigningKeyOperations;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.SigningKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,8 +49,9 @@ record ClaimedMessages(Optional<SigningKeys> keys, List<Sendable> sendable, List
             } catch (RuntimeException bug) {
                 // This uses a retry, so that the message ends as a dead letter and is not claimed forever.
                 LOG.error("message {} of a queue cannot be read", claim.message(), bug);
-                Answer error = Answer.ofError("the request could not be built, because of an internal error");
-                unsendable.add(new Attempt(claim, Attempt.Verdict.RETRYABLE, UNREADABLE_RETRY_MILLIS, error));
+                DestinationResponse error =
+                        DestinationResponse.ofError("the request could not be built, because of an internal error");
+                unsendable.add(new Attempt(claim, Attempt.Outcome.RETRYABLE, UNREADABLE_RETRY_MILLIS, error));
             }
         }
         return new ClaimedMessages(new SigningKeyOperations.ReadSigningKeys().run(queue), sendable, unsendable);

@@ -55,9 +55,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     private static final int FAILURES_UNTIL_WARNING = 16;
 
     private final DispatchContext node;
-    private final Demand demand;
+    private final ClaimBatchSize batchSize;
     private final Requests requests;
-    private final Lease lease = new Lease();
+    private final LeaseTimer lease = new LeaseTimer();
     private final Runnable advance = this::advance;
 
     private Database database;
@@ -84,7 +84,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         this.database = database;
         this.outbox = outbox;
         Capacity.Share share = node.capacity.newShare();
-        this.demand = new Demand(share);
+        this.batchSize = new ClaimBatchSize(share);
         this.requests = new Requests(node.loop, share, node.stats, () -> {
             node.offerRequest();
             advance();
@@ -128,9 +128,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
         Replica leader = outbox.localLeader().orElse(null);
         isDue &= leader != null && node.mayClaim;
-        demand.awaitBytes(isDue && mayClaim());
+        batchSize.awaitBytes(isDue && mayClaim());
         if (!mustReport() && !wantsAlarms()) {
-            if (isDue && !requests.hasRunning() && !demand.hasRequest()) {
+            if (isDue && !requests.hasRunning() && !batchSize.hasRequest()) {
                 node.awaitRequest(advance);
             }
             return;
@@ -163,7 +163,9 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     }
 
     private boolean wantsAlarms() {
-        return isDue && mayClaim() && (demand.canBeMet() || System.nanoTime() - alarmsHandledNanos >= STARVED_NANOS);
+        return isDue
+                && mayClaim()
+                && (batchSize.hasCapacity() || System.nanoTime() - alarmsHandledNanos >= STARVED_NANOS);
     }
 
     /** A database that has used up its share of the group's time waits as its clients do. */
@@ -189,7 +191,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         if (++failures == FAILURES_UNTIL_WARNING) {
             LOG.warn("database {}: its messages are waiting: {}", database.name(), reason);
         }
-        demand.awaitBytes(false);
+        batchSize.awaitBytes(false);
         Backoff backoff = requests.isEmpty() ? WITHOUT_CLAIMS : WITH_CLAIMS;
         var _ = node.loop.schedule(backoff.delayNanos(failures - 1, 0), () -> {
             node.outboxOf(database).ifPresent(main -> outbox = main);
@@ -230,7 +232,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** Stops for good, because the database is gone. */
     void close() {
         isClosed = true;
-        demand.awaitBytes(false);
+        batchSize.awaitBytes(false);
         requests.discard();
     }
 
@@ -240,12 +242,12 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         private final List<Args> lines = new ArrayList<>();
         private final QueuePolicy policy = node.policies.apply(database);
         private final boolean hasTicks = !ticks.isEmpty() && !outbox.isDiskFull();
-        private final Demand.Grant grant;
+        private final ClaimBatchSize.Grant grant;
         private final Sync sync;
 
         Round() {
             boolean mayClaim = mayClaim();
-            this.grant = mayClaim ? demand.reserve() : Demand.Grant.NONE;
+            this.grant = mayClaim ? batchSize.reserve() : ClaimBatchSize.Grant.NONE;
             isClaiming = grant.requests() > 0;
             if (isClaiming && !node.databasesWithKeys.contains(database.id())) {
                 add(new SigningKeyOperations.InitSigningKeys(policy.initialKeys()));
@@ -299,7 +301,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
 
         private void end() {
-            demand.release(grant);
+            batchSize.release(grant);
             isSyncing = false;
             isClaiming = false;
         }
@@ -340,7 +342,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
             if (isClaiming) {
                 // The next scan of the alarms tells whether there is more.
                 isDue = result.neededBytes() > 0;
-                demand.adapt(grant, result);
+                batchSize.adapt(grant, result);
             }
             if (sync.handlesAlarms()) {
                 alarmsHandledNanos = System.nanoTime();

@@ -28,7 +28,7 @@ final class DispatchContext {
     final Function<Database, QueuePolicy> policies;
     final Capacity capacity;
     final DispatchLoop loop = new DispatchLoop();
-    final Wakes wakes = new Wakes(loop);
+    final WakeQueue wakes = new WakeQueue(loop);
     final DispatchStats stats = new DispatchStats();
 
     /** Identifies this dispatcher in its leases. */

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /** The counters and gauges of a node's dispatcher, since the node started. Any thread may read them. */
 public final class DispatchStats {
-    private final Map<Attempt.Verdict, AtomicLong> attempts = new EnumMap<>(Attempt.Verdict.class);
+    private final Map<Attempt.Outcome, AtomicLong> attempts = new EnumMap<>(Attempt.Outcome.class);
     private final Distribution lateness = new Distribution();
     private final Distribution duration = new Distribution();
 
@@ -47,18 +47,18 @@ public final class DispatchStats {
     }
 
     DispatchStats() {
-        for (Attempt.Verdict verdict : Attempt.Verdict.values()) {
-            attempts.put(verdict, new AtomicLong());
+        for (Attempt.Outcome outcome : Attempt.Outcome.values()) {
+            attempts.put(outcome, new AtomicLong());
         }
     }
 
-    void count(Attempt.Verdict verdict) {
-        Objects.requireNonNull(attempts.get(verdict)).incrementAndGet();
+    void count(Attempt.Outcome outcome) {
+        Objects.requireNonNull(attempts.get(outcome)).incrementAndGet();
     }
 
     /** How many claims have ended with a verdict. */
-    public long attempts(Attempt.Verdict verdict) {
-        return Objects.requireNonNull(attempts.get(verdict)).get();
+    public long attempts(Attempt.Outcome outcome) {
+        return Objects.requireNonNull(attempts.get(outcome)).get();
     }
 
     /** How many requests are waiting for their responses. */

@@ -69,7 +69,7 @@ public final class Dispatcher implements AutoCloseable {
                 gone.remove(replica);
                 node.watches
                         .computeIfAbsent(replica, _ -> new AlarmWatch(replica, node.loop, listener))
-                        .tick(nowMillis);
+                        .poll(nowMillis);
             }
         }
         node.watches.keySet().removeAll(gone.keySet());

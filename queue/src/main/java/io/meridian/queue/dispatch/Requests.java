@@ -2,11 +2,11 @@
 package io.meridian.queue.dispatch;
 
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
-import io.meridian.queue.send.Sending;
+import io.meridian.queue.send.PendingAttempt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class Requests {
     private boolean isDiscarded;
 
     private static final class Running {
-        final Sending sending;
+        final PendingAttempt pending;
         /** How much of the body a callback's report may copy. */
         final long copiedBytes;
 
@@ -45,8 +45,8 @@ final class Requests {
         /** The body's bytes in the database's share, until the body has been written. */
         long chargedBytes;
 
-        Running(Delivery delivery, Sending sending) {
-            this.sending = sending;
+        Running(Delivery delivery, PendingAttempt pending) {
+            this.pending = pending;
             this.copiedBytes = delivery.message().spec().hasFollowUp() ? delivery.bodyBytes() : 0;
             this.chargedBytes = delivery.chargedBytes();
         }
@@ -67,14 +67,14 @@ final class Requests {
     }
 
     /** Follows a request that has just been started. */
-    void add(Delivery delivery, Sending sending) {
-        Running request = new Running(delivery, sending);
+    void add(Delivery delivery, PendingAttempt pending) {
+        Running request = new Running(delivery, pending);
         running.put(delivery.claim(), request);
         share.acquire(1, request.chargedBytes);
         stats.inFlight.incrementAndGet();
-        var _ = sending.attempt().thenAcceptAsync(attempt -> ended(request, attempt), loop);
+        var _ = pending.attempt().thenAcceptAsync(attempt -> ended(request, attempt), loop);
         if (request.chargedBytes > 0) {
-            var _ = sending.bodyDropped().thenRunAsync(() -> bodyDropped(request), loop);
+            var _ = pending.bodyDropped().thenRunAsync(() -> bodyDropped(request), loop);
         }
     }
 
@@ -90,7 +90,7 @@ final class Requests {
         request.chargedBytes = 0;
         stats.inFlight.decrementAndGet();
         stats.duration().add(System.nanoTime() - request.startNanos);
-        finish(attempt, request.copiedBytes, request.sending::release);
+        finish(attempt, request.copiedBytes, request.pending::release);
         onRelease.run();
     }
 
@@ -100,17 +100,17 @@ final class Requests {
     }
 
     private void finish(Attempt attempt, long copiedBytes, Runnable release) {
-        stats.count(attempt.verdict());
+        stats.count(attempt.outcome());
         if (isDiscarded) {
             release.run();
         } else {
-            finished.put(attempt.claim(), new Finished(attempt, bytesOf(attempt.answer()) + copiedBytes, release));
+            finished.put(attempt.claim(), new Finished(attempt, bytesOf(attempt.response()) + copiedBytes, release));
         }
     }
 
-    private static long bytesOf(Answer answer) {
-        long bytes = ATTEMPT_BYTES + answer.body().length() + answer.error().length();
-        for (Header header : answer.headers()) {
+    private static long bytesOf(DestinationResponse response) {
+        long bytes = ATTEMPT_BYTES + response.body().length() + response.error().length();
+        for (Header header : response.headers()) {
             bytes += header.name().length() + header.value().length();
         }
         return bytes;
@@ -174,7 +174,7 @@ final class Requests {
     void abort(Claim claim) {
         Running request = running.get(claim);
         if (request != null) {
-            request.sending.abort();
+            request.pending.abort();
         }
     }
 
@@ -186,14 +186,14 @@ final class Requests {
         for (Running request : running.values()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - request.startNanos);
             if (request.chargedBytes > 0 && millis > SLOW_BODY_MILLIS + request.chargedBytes / SLOW_BYTES_PER_MILLI) {
-                request.sending.failUnlessWritten(
+                request.pending.failUnlessWritten(
                         "the receiver read the request too slowly while the node was short of memory");
             }
         }
     }
 
     void abortAll() {
-        running.values().forEach(request -> request.sending.abort());
+        running.values().forEach(request -> request.pending.abort());
     }
 
     /** Aborts all requests, and reports nothing from now on. */

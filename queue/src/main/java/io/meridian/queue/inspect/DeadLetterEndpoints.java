@@ -14,10 +14,10 @@ import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.paging.Bulk;
+import io.meridian.queue.paging.BusyRetries;
 import io.meridian.queue.paging.Cursors;
 import io.meridian.queue.paging.Page;
 import io.meridian.queue.paging.Parameters;
-import io.meridian.queue.paging.Steps;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class DeadLetterEndpoints {
         String id = idOf(call);
         Filter filter = Filter.ALL.and(Filter.Field.DEAD_LETTER_ID, List.of(id));
         Page<Match> page = Page.read(
-                new Steps(call),
+                new BusyRetries(call),
                 Page.ofMessages(filter, Integer.MAX_VALUE),
                 Cursor.start(Listing.DEAD_LETTERS, true),
                 1);

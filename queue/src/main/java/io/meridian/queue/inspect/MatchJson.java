@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.inspect.Match;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.ForwardedHeaders;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -65,10 +65,13 @@ final class MatchJson {
 
     private static void putLetter(ObjectNode json, DeadLetter letter) {
         json.put("dlqId", letter.id()).put("failedAt", letter.millis());
-        Answer answer = letter.answer();
-        Bytes body = answer.body().length() < Answer.EXCERPT_BYTES ? answer.body() : withoutCutCharacter(answer.body());
-        MessageJson.putAnswer(json, new Answer(answer.status(), answer.headers(), body, answer.error()));
-        Json.putText(json, "error", answer.error());
+        DestinationResponse response = letter.response();
+        Bytes body = response.body().length() < DestinationResponse.EXCERPT_BYTES
+                ? response.body()
+                : withoutCutCharacter(response.body());
+        MessageJson.putResponse(
+                json, new DestinationResponse(response.status(), response.headers(), body, response.error()));
+        Json.putText(json, "error", response.error());
     }
 
     /** Unlike in a message, the bodies in an event are always base64. */
@@ -85,7 +88,7 @@ final class MatchJson {
         if (event.nextDeliveryMillis() > 0) {
             json.put("nextDeliveryTime", event.nextDeliveryMillis());
         }
-        event.answer().ifPresent(answer -> putAnswer(json, answer, event.state()));
+        event.response().ifPresent(response -> putResponse(json, response, event.state()));
         // The documentation and the Python SDK spell these differently.
         alias(json, "retryDelayExpression", "retryDelayExpr");
         alias(json, "responseHeader", "responseHeaders");
@@ -110,16 +113,16 @@ final class MatchJson {
         return messages;
     }
 
-    private static void putAnswer(ObjectNode json, Answer answer, Event.State state) {
-        json.put("responseStatus", answer.status());
-        Json.putHeaders(json, "responseHeader", answer.headers());
-        Json.putText(json, "responseBody", Json.base64(answer.body()));
+    private static void putResponse(ObjectNode json, DestinationResponse response, Event.State state) {
+        json.put("responseStatus", response.status());
+        Json.putHeaders(json, "responseHeader", response.headers());
+        Json.putText(json, "responseBody", Json.base64(response.body()));
         if (state == Event.State.ERROR) {
             json.put(
                     "error",
-                    answer.error().isEmpty()
-                            ? "the destination responded with status " + answer.status()
-                            : answer.error());
+                    response.error().isEmpty()
+                            ? "the destination responded with status " + response.status()
+                            : response.error());
         }
     }
 

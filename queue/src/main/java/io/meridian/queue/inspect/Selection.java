@@ -7,10 +7,10 @@ import io.meridian.engine.queue.inspect.Filter.Field;
 import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.Match;
 import io.meridian.queue.api.QueueCall;
+import io.meridian.queue.paging.BusyRetries;
 import io.meridian.queue.paging.Cursors;
 import io.meridian.queue.paging.Page;
 import io.meridian.queue.paging.Parameters;
-import io.meridian.queue.paging.Steps;
 import java.util.Optional;
 
 /** What a request selects from a list, and where in the list it starts. */
@@ -59,7 +59,7 @@ public record Selection(Parameters parameters, Listing listing) {
         Filter filter = filter();
         long toMillis = timeInCursor().filter(millis -> millis > 0).orElse(Long.MAX_VALUE);
         return Page.read(
-                new Steps(call),
+                new BusyRetries(call),
                 Page.ofMessages(
                         filter.between(filter.fromMillis(), Math.min(filter.toMillis(), toMillis)),
                         bodyBytesMax(parameters)),

@@ -3,8 +3,8 @@ package io.meridian.queue.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -70,9 +70,9 @@ public final class MessageJson {
     }
 
     /** Adds a destination's response. If there was none, the error takes the place of its body. */
-    public static void putAnswer(ObjectNode json, Answer answer) {
-        json.put("responseStatus", answer.status());
-        Json.putHeaders(json, "responseHeader", answer.headers());
-        Json.putBody(json, "responseBody", answer.status() == 0 ? Bytes.of(answer.error()) : answer.body());
+    public static void putResponse(ObjectNode json, DestinationResponse response) {
+        json.put("responseStatus", response.status());
+        Json.putHeaders(json, "responseHeader", response.headers());
+        Json.putBody(json, "responseBody", response.status() == 0 ? Bytes.of(response.error()) : response.body());
     }
 }

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.manage.FifoQueueOperations.DeleteFifoQueue;
 import io.meridian.engine.queue.manage.FifoQueueOperations.FifoQueuePage;
-import io.meridian.engine.queue.manage.FifoQueueOperations.GetFifoQueue;
 import io.meridian.engine.queue.manage.FifoQueueOperations.ListFifoQueues;
 import io.meridian.engine.queue.manage.FifoQueueOperations.PutFifoQueue;
+import io.meridian.engine.queue.manage.FifoQueueOperations.ReadFifoQueue;
 import io.meridian.engine.queue.manage.FifoQueueOperations.SetFifoQueuePaused;
 import io.meridian.engine.queue.model.FifoQueue;
 import io.meridian.engine.queue.model.NamePage;
@@ -27,7 +27,7 @@ final class FifoQueueEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.post("/v2/queues", FifoQueueEndpoints::put),
             QueueEndpoint.get("/v2/queues", FifoQueueEndpoints::list),
-            QueueEndpoint.get("/v2/queues/{name}", call -> respond(call, new GetFifoQueue(nameOf(call)))),
+            QueueEndpoint.get("/v2/queues/{name}", call -> respond(call, new ReadFifoQueue(nameOf(call)))),
             QueueEndpoint.delete("/v2/queues/{name}", FifoQueueEndpoints::delete),
             QueueEndpoint.post(
                     "/v2/queues/{name}/pause", call -> respond(call, new SetFifoQueuePaused(nameOf(call), true))),

@@ -4,14 +4,14 @@ package io.meridian.queue.manage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.manage.FlowControlOperations.FlowControlPage;
-import io.meridian.engine.queue.manage.FlowControlOperations.GetFlowControl;
 import io.meridian.engine.queue.manage.FlowControlOperations.ListFlowControls;
 import io.meridian.engine.queue.manage.FlowControlOperations.PinFlowControl;
+import io.meridian.engine.queue.manage.FlowControlOperations.ReadFlowControl;
 import io.meridian.engine.queue.manage.FlowControlOperations.ResetFlowControlRate;
 import io.meridian.engine.queue.manage.FlowControlOperations.SetFlowControlPaused;
 import io.meridian.engine.queue.manage.FlowControlOperations.Status;
 import io.meridian.engine.queue.manage.FlowControlOperations.UnpinFlowControl;
-import io.meridian.engine.queue.manage.QueueServiceOperations.GetQueueTotals;
+import io.meridian.engine.queue.manage.QueueServiceOperations.ReadQueueTotals;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.NamePage;
@@ -30,7 +30,7 @@ import java.util.Set;
 final class FlowControlEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.get("/v2/flowControl", FlowControlEndpoints::list),
-            QueueEndpoint.get("/v2/flowControl/{key}", call -> respond(call, new GetFlowControl(keyOf(call)))),
+            QueueEndpoint.get("/v2/flowControl/{key}", call -> respond(call, new ReadFlowControl(keyOf(call)))),
             QueueEndpoint.post(
                     "/v2/flowControl/{key}/pause", call -> respond(call, new SetFlowControlPaused(keyOf(call), true))),
             QueueEndpoint.post(
@@ -99,7 +99,7 @@ final class FlowControlEndpoints {
     private static Response globalParallelism(QueueCall call) {
         return Json.ok(Json.object()
                 .put("parallelismMax", call.limits().parallelism())
-                .put("parallelismCount", call.run(new GetQueueTotals()).active()));
+                .put("parallelismCount", call.run(new ReadQueueTotals()).active()));
     }
 
     private static String keyOf(QueueCall call) {

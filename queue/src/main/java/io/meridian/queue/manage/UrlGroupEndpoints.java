@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.manage.UrlGroupOperations.AddEndpoints;
 import io.meridian.engine.queue.manage.UrlGroupOperations.DeleteUrlGroup;
-import io.meridian.engine.queue.manage.UrlGroupOperations.GetUrlGroup;
 import io.meridian.engine.queue.manage.UrlGroupOperations.ListUrlGroups;
+import io.meridian.engine.queue.manage.UrlGroupOperations.ReadUrlGroup;
 import io.meridian.engine.queue.manage.UrlGroupOperations.RemoveEndpoints;
 import io.meridian.engine.queue.manage.UrlGroupOperations.SetUrlGroupDefaults;
 import io.meridian.engine.queue.manage.UrlGroupOperations.UrlGroupPage;
@@ -33,7 +33,7 @@ import java.util.Set;
 final class UrlGroupEndpoints {
     static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.get("/v2/topics", UrlGroupEndpoints::list),
-            QueueEndpoint.get("/v2/topics/{name}", call -> Json.ok(jsonOf(call.run(new GetUrlGroup(nameOf(call)))))),
+            QueueEndpoint.get("/v2/topics/{name}", call -> Json.ok(jsonOf(call.run(new ReadUrlGroup(nameOf(call)))))),
             QueueEndpoint.delete("/v2/topics/{name}", UrlGroupEndpoints::delete),
             new QueueEndpoint(
                     Set.of(HttpMethod.PATCH),

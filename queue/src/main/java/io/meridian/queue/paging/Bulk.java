@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 public final class Bulk {
     private final QueueCall call;
-    private final Steps steps;
+    private final BusyRetries retries;
     private final String outcome;
     private long done;
 
@@ -26,12 +26,12 @@ public final class Bulk {
      */
     public Bulk(QueueCall call, String outcome) {
         this.call = call;
-        this.steps = new Steps(call);
+        this.retries = new BusyRetries(call);
         this.outcome = outcome;
     }
 
     public <R> R run(QueueOperation<R> step) {
-        return steps.run(step);
+        return retries.run(step);
     }
 
     /** Records how many items a step has changed. */
@@ -63,7 +63,7 @@ public final class Bulk {
         Optional<Cursor> rest = Optional.of(start);
         long left = limit;
         while (left > 0 && rest.isPresent()) {
-            Page<T> page = Page.read(steps, source, rest.get(), (int) Math.min(left, Parameters.COUNT_MAX));
+            Page<T> page = Page.read(retries, source, rest.get(), (int) Math.min(left, Parameters.COUNT_MAX));
             action.accept(page.matches());
             call.releaseResults();
             left -= page.matches().size();

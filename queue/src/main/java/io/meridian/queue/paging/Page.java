@@ -5,7 +5,7 @@ import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Match;
-import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.inspect.SearchMessages;
 import io.meridian.engine.queue.inspect.SearchResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ public record Page<T>(List<T> matches, Optional<Cursor> rest) {
     private static final long BYTES_MAX = 4 << 20;
 
     /** After this many reads a page that has a match is returned, although it is not full. */
-    private static final int PATIENT_READS = 100;
+    private static final int READS_MAX = 100;
 
     /** Makes the reads of one list. */
     @FunctionalInterface
@@ -31,22 +31,22 @@ public record Page<T>(List<T> matches, Optional<Cursor> rest) {
 
     /** The source of messages, dead letters or events. */
     public static Source<Match> ofMessages(Filter filter, int bodyBytesMax) {
-        return (cursor, count, bytesMax) -> new Search(filter, cursor, count, bytesMax, bodyBytesMax);
+        return (cursor, count, bytesMax) -> new SearchMessages(filter, cursor, count, bytesMax, bodyBytesMax);
     }
 
     /**
      * Reads until the page is full and another match follows, or until the list ends. Clients take an empty page for
      * the end, so a page is empty only there.
      */
-    public static <T> Page<T> read(Steps steps, Source<T> source, Cursor start, int count) {
+    public static <T> Page<T> read(BusyRetries retries, Source<T> source, Cursor start, int count) {
         List<T> matches = new ArrayList<>();
         long bytes = 0;
         Cursor cursor = start;
         for (int reads = 1; ; reads++) {
-            SearchResult<T> slice = steps.run(source.readAt(cursor, count - matches.size(), BYTES_MAX - bytes));
+            SearchResult<T> slice = retries.run(source.readAt(cursor, count - matches.size(), BYTES_MAX - bytes));
             matches.addAll(slice.matches());
             bytes += slice.bytes();
-            if (slice.rest().isEmpty() || slice.isFull() || (reads >= PATIENT_READS && !matches.isEmpty())) {
+            if (slice.rest().isEmpty() || slice.isFull() || (reads >= READS_MAX && !matches.isEmpty())) {
                 return new Page<>(matches, slice.rest());
             }
             cursor = slice.rest().get();

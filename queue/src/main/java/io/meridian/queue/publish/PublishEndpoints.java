@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.family.queue.ReadGroupDefaults;
 import io.meridian.engine.family.queue.WorkflowBatches;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.Publication;
@@ -112,7 +111,7 @@ public final class PublishEndpoints {
                     ScheduleEndpoints.CRON + " is not allowed in a batch; create the schedule with /v2/schedules");
         }
         // The operation checks this too, but only after the body has been replicated.
-        Publisher.requireAtMost(
+        QueueError.requireQuota(
                 "maxMessageSize", request.body().length(), call.limits().messageBytes());
     }
 

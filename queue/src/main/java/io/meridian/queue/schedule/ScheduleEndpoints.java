@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.model.Names;
@@ -13,14 +12,14 @@ import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.schedule.Schedule;
 import io.meridian.engine.queue.schedule.ScheduleOperations.DeleteSchedule;
-import io.meridian.engine.queue.schedule.ScheduleOperations.Described;
-import io.meridian.engine.queue.schedule.ScheduleOperations.GetSchedule;
-import io.meridian.engine.queue.schedule.ScheduleOperations.GetScheduleState;
 import io.meridian.engine.queue.schedule.ScheduleOperations.ListSchedules;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PauseSchedule;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PutSchedule;
+import io.meridian.engine.queue.schedule.ScheduleOperations.ReadSchedule;
+import io.meridian.engine.queue.schedule.ScheduleOperations.ReadScheduleState;
 import io.meridian.engine.queue.schedule.ScheduleOperations.ResumeSchedule;
 import io.meridian.engine.queue.schedule.ScheduleOperations.SchedulePage;
+import io.meridian.engine.queue.schedule.ScheduleOperations.ScheduleWithTemplate;
 import io.meridian.http.Response;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
@@ -48,7 +47,7 @@ public final class ScheduleEndpoints {
 
     public static final List<QueueEndpoint> ALL = List.of(
             QueueEndpoint.get("/v2/schedules", ScheduleEndpoints::list),
-            QueueEndpoint.get("/v2/schedules/{id}", call -> Json.ok(jsonOf(call.run(new GetSchedule(idOf(call)))))),
+            QueueEndpoint.get("/v2/schedules/{id}", call -> Json.ok(jsonOf(call.run(new ReadSchedule(idOf(call)))))),
             QueueEndpoint.delete("/v2/schedules/{id}", ScheduleEndpoints::delete),
             new QueueEndpoint(
                     PATCH_OR_POST, "/v2/schedules/{id}/pause", QueueEndpoint.Right.WRITE, ScheduleEndpoints::pause),
@@ -80,7 +79,7 @@ public final class ScheduleEndpoints {
         }
         Publication publication = request.toPublication(call);
         // The operation checks this too, but only after the body has been replicated.
-        Publisher.requireAtMost(
+        QueueError.requireQuota(
                 "maxMessageSize", request.body().length(), call.limits().messageBytes());
         String id = options.find("Upstash-Schedule-Id")
                 .map(chosen -> Names.require("schedule id", chosen))
@@ -134,7 +133,7 @@ public final class ScheduleEndpoints {
     }
 
     private static Response resume(QueueCall call) {
-        Schedule schedule = call.run(new GetScheduleState(idOf(call)));
+        Schedule schedule = call.run(new ReadScheduleState(idOf(call)));
         if (schedule.isPaused()) {
             long nextMillis = Cron.parse(schedule.cron()).first(call.nowMillis());
             var _ = call.run(new ResumeSchedule(schedule.id(), schedule.revision(), nextMillis));
@@ -157,9 +156,9 @@ public final class ScheduleEndpoints {
         return Names.require("schedule id", call.request().pathParameter("id"));
     }
 
-    private static JsonNode jsonOf(Described described) {
-        Schedule schedule = described.schedule();
-        MessageSpec spec = described.template().spec();
+    private static JsonNode jsonOf(ScheduleWithTemplate stored) {
+        Schedule schedule = stored.schedule();
+        MessageSpec spec = stored.template().spec();
         ObjectNode json = Json.object()
                 .put("scheduleId", schedule.id())
                 .put("cron", schedule.cron())
@@ -168,10 +167,10 @@ public final class ScheduleEndpoints {
                 .put("retries", spec.target().retries())
                 .put("isPaused", schedule.isPaused());
         MessageJson.putOptions(json, spec);
-        if (described.isBodyOmitted()) {
+        if (stored.isBodyOmitted()) {
             json.put("bodyOmitted", true).remove("body");
         }
-        putIfSet(json, "delay", Math.ceilDiv(described.template().delayMillis(), 1_000));
+        putIfSet(json, "delay", Math.ceilDiv(stored.template().delayMillis(), 1_000));
         putIfSet(json, "timeout", Math.ceilDiv(spec.target().timeoutMillis(), 1_000));
         putIfSet(json, "lastScheduleTime", schedule.last().dueMillis());
         putIfSet(json, "nextScheduleTime", schedule.next().dueMillis());

@@ -33,7 +33,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Busy connections are replaced too, so that deliveries follow a change in DNS. */
     private static final long LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** A close that crossed the request arrives within a round trip. This leaves room for a retransmission. */
-    private static final long CROSSING_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STALE_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Receives the response to the current request. */
     interface Listener {
@@ -150,7 +150,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * means that it had the request and failed on it.
      */
     boolean mayHaveBeenStale() {
-        return requests > 1 && (!isWritten || System.nanoTime() - progressNanos < CROSSING_NANOS);
+        return requests > 1 && (!isWritten || System.nanoTime() - progressNanos < STALE_CLOSE_NANOS);
     }
 
     void setReading(boolean isReading) {

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One attempt: signs the request, gets a connection, sends, and reads the response. Confined to its event loop. */
-final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
+final class Exchange implements PendingAttempt, Dialer.Listener, Connection.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
     /** A larger body is built and hashed on another thread, so that it delays no other request. */
@@ -109,7 +109,7 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
     }
 
     void abortNow() {
-        proceed(() -> finish(isDecidedByStatus() ? verdict() : Attempt.returned(delivery.claim(), 0)));
+        proceed(() -> finish(isDecidedByStatus() ? attemptOfResponse() : Attempt.returned(delivery.claim(), 0)));
     }
 
     @Override
@@ -214,14 +214,14 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
         }
         if (content instanceof LastHttpContent) {
             body.end();
-            Attempt result = verdict();
+            Attempt result = attemptOfResponse();
             if (HttpUtil.isKeepAlive(head)) {
                 connection = null;
                 current.release(idleMillis(head));
             }
             finish(result);
         } else if (body.isTooLong()) {
-            finish(verdict());
+            finish(attemptOfResponse());
         }
     }
 
@@ -296,7 +296,7 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
 
     /** Ends the attempt before the response is complete. */
     private void cut(String error) {
-        finish(isDecidedByStatus() ? verdict() : Verdicts.failed(delivery, error));
+        finish(isDecidedByStatus() ? attemptOfResponse() : Attempts.failed(delivery, error));
     }
 
     private boolean isDecidedByStatus() {
@@ -312,10 +312,10 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
                 .isPresent();
     }
 
-    private Attempt verdict() {
-        Attempt result = Verdicts.ofResponse(delivery, requireNonNull(response), body, nowMillis());
-        if (isCall() && body.isOverLimit() && result.verdict() == Attempt.Verdict.DELIVERED) {
-            return Verdicts.refused(
+    private Attempt attemptOfResponse() {
+        Attempt result = Attempts.ofResponse(delivery, requireNonNull(response), body, nowMillis());
+        if (isCall() && body.isOverLimit() && result.outcome() == Attempt.Outcome.DELIVERED) {
+            return Attempts.refused(
                     delivery,
                     "the response's body is longer than " + policy.limits().messageBytes() + " bytes");
         }
@@ -324,12 +324,12 @@ final class Exchange implements Sending, Dialer.Listener, Connection.Listener {
 
     @Override
     public void refused(String error) {
-        finish(Verdicts.refused(delivery, error));
+        finish(Attempts.refused(delivery, error));
     }
 
     @Override
     public void failed(String error) {
-        finish(Verdicts.failed(delivery, error));
+        finish(Attempts.failed(delivery, error));
     }
 
     private void crashed(Throwable cause) {

@@ -2,7 +2,7 @@
 package io.meridian.queue.send;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
@@ -22,7 +22,7 @@ final class ResponseBody {
     }
 
     static ResponseBody excerpt() {
-        return new ResponseBody(Answer.EXCERPT_BYTES);
+        return new ResponseBody(DestinationResponse.EXCERPT_BYTES);
     }
 
     static ResponseBody upTo(int bytes) {

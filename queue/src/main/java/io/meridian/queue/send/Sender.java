@@ -37,7 +37,7 @@ public final class Sender implements AutoCloseable {
     }
 
     /** Starts one attempt, without blocking. After {@link #close}, the attempt is returned at once. */
-    public Sending send(String database, Delivery delivery, SigningKeys keys, QueuePolicy policy) {
+    public PendingAttempt send(String database, Delivery delivery, SigningKeys keys, QueuePolicy policy) {
         int index = Math.floorMod(database.hashCode(), LOOPS);
         SendLoop loop = loops.get(index);
         if (loop == null) {
@@ -72,7 +72,7 @@ public final class Sender implements AutoCloseable {
         }
     }
 
-    private record Unsent(CompletableFuture<Attempt> attempt) implements Sending {
+    private record Unsent(CompletableFuture<Attempt> attempt) implements PendingAttempt {
         @Override
         public CompletableFuture<?> bodyDropped() {
             return attempt;

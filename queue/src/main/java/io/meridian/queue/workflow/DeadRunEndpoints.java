@@ -19,9 +19,9 @@ import io.meridian.queue.inspect.DeadLetterEndpoints;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.MessageOptions;
 import io.meridian.queue.paging.Bulk;
+import io.meridian.queue.paging.BusyRetries;
 import io.meridian.queue.paging.Cursors;
 import io.meridian.queue.paging.Parameters;
-import io.meridian.queue.paging.Steps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,15 +39,15 @@ final class DeadRunEndpoints {
             QueueEndpoint.delete(DLQ + "/{id}", DeadRunEndpoints::deleteOne),
             // The spelling of Upstash's MCP server.
             QueueEndpoint.delete(DLQ + "/delete/{id}", DeadRunEndpoints::deleteOne),
-            QueueEndpoint.post(DLQ + "/resume", call -> revive(call, true)),
-            QueueEndpoint.post(DLQ + "/restart", call -> revive(call, false)),
-            QueueEndpoint.post(DLQ + "/resume/{id}", call -> reviveOne(call, true)),
-            QueueEndpoint.post(DLQ + "/restart/{id}", call -> reviveOne(call, false)),
+            QueueEndpoint.post(DLQ + "/resume", call -> retry(call, true)),
+            QueueEndpoint.post(DLQ + "/restart", call -> retry(call, false)),
+            QueueEndpoint.post(DLQ + "/resume/{id}", call -> retryOne(call, true)),
+            QueueEndpoint.post(DLQ + "/restart/{id}", call -> retryOne(call, false)),
             QueueEndpoint.post(DLQ + "/callback/{id}", DeadRunEndpoints::retryCallback),
             QueueEndpoint.delete(DLQ + "/callback/{id}", DeadRunEndpoints::cancelCallback));
 
     private static final int LIST_COUNT = 100;
-    private static final int REVIVED_MAX = 50;
+    private static final int RETRIED_MAX = 50;
     private static final String STARTED = "runs were started";
 
     private DeadRunEndpoints() {}
@@ -66,18 +66,18 @@ final class DeadRunEndpoints {
 
     private static Response list(QueueCall call) {
         Parameters parameters = parametersOf(call, "source");
-        Steps reads = new Steps(call);
+        BusyRetries reads = new BusyRetries(call);
         return Json.ok(new RunSearch(parameters, Listing.DEAD_RUNS)
                 .page(reads, "messages", parameters.count(LIST_COUNT), false, view -> letterOf(reads, view)));
     }
 
     private static Response read(QueueCall call) {
-        Steps reads = new Steps(call);
+        BusyRetries reads = new BusyRetries(call);
         RunView view = reads.run(new DeadRunOperations.ReadDeadRun(idOf(call)));
         return Json.ok(letterOf(reads, view).orElseThrow(() -> notFound(call)));
     }
 
-    private static Optional<ObjectNode> letterOf(Steps reads, RunView view) {
+    private static Optional<ObjectNode> letterOf(BusyRetries reads, RunView view) {
         return RunSearch.entriesOf(reads, view.run(), 1).stream()
                 .findFirst()
                 .map(payload -> RunJson.deadLetterOf(view, payload.body()));
@@ -120,21 +120,21 @@ final class DeadRunEndpoints {
         return Json.ok(Json.object().put("deleted", 1));
     }
 
-    private static Response revive(QueueCall call, boolean keepsResults) {
+    private static Response retry(QueueCall call, boolean keepsResults) {
         Parameters parameters = parametersOf(call, "dlqIds");
         Bulk started = new Bulk(call, STARTED);
         List<String> ids = new ArrayList<>();
         Optional<Cursor> rest =
-                forEachPage(started, parameters, Math.min(parameters.limit(), REVIVED_MAX), ids::addAll);
-        if (ids.size() > REVIVED_MAX) {
-            throw QueueError.INVALID.because("a request can resume or restart at most " + REVIVED_MAX + " runs");
+                forEachPage(started, parameters, Math.min(parameters.limit(), RETRIED_MAX), ids::addAll);
+        if (ids.size() > RETRIED_MAX) {
+            throw QueueError.INVALID.because("a request can resume or restart at most " + RETRIED_MAX + " runs");
         }
         ObjectNode json = Json.object();
         json.set("workflowRuns", replace(call, started, ids, parameters.has("dlqIds"), keepsResults));
         return Json.ok(Cursors.addTo(json, rest));
     }
 
-    private static Response reviveOne(QueueCall call, boolean keepsResults) {
+    private static Response retryOne(QueueCall call, boolean keepsResults) {
         return Json.ok(replace(call, new Bulk(call, STARTED), List.of(idOf(call)), true, keepsResults)
                 .get(0));
     }
@@ -147,11 +147,11 @@ final class DeadRunEndpoints {
         long delayMillis = options.applyTo(call, WorkflowActions.blank()).dueMillis(nowMillis) - nowMillis;
         ArrayNode runs = Json.array();
         for (List<String> rest = ids; !rest.isEmpty(); ) {
-            DeadRunOperations.Revived revived =
-                    started.run(new DeadRunOperations.ReviveRuns(rest, keepsResults, needsAll, changes, delayMillis));
-            started.count(revived.runs().size());
-            revived.runs().forEach(run -> runs.add(RunJson.of(run)));
-            rest = rest.subList(revived.handled(), rest.size());
+            DeadRunOperations.Retried retried =
+                    started.run(new DeadRunOperations.RetryRuns(rest, keepsResults, needsAll, changes, delayMillis));
+            started.count(retried.runs().size());
+            retried.runs().forEach(run -> runs.add(RunJson.of(run)));
+            rest = rest.subList(retried.handled(), rest.size());
         }
         return runs;
     }

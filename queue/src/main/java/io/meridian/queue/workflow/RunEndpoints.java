@@ -24,9 +24,9 @@ import io.meridian.queue.common.Sha256;
 import io.meridian.queue.json.Json;
 import io.meridian.queue.options.PublishRequest;
 import io.meridian.queue.paging.Bulk;
+import io.meridian.queue.paging.BusyRetries;
 import io.meridian.queue.paging.Page;
 import io.meridian.queue.paging.Parameters;
-import io.meridian.queue.paging.Steps;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -96,7 +96,7 @@ final class RunEndpoints {
     /** The SDK fetches a list that was too large to deliver. Status 404 tells it that the run is over. */
     private static Response fetch(QueueCall call) {
         String id = call.request().pathParameter("id");
-        Steps reads = new Steps(call);
+        BusyRetries reads = new BusyRetries(call);
         RunView view = reads.run(new RunQueries.ReadRun(id))
                 .filter(found -> found.ending().isEmpty())
                 .orElseThrow(() -> RunOperations.notFound(id));
@@ -157,7 +157,7 @@ final class RunEndpoints {
             throw QueueError.INVALID.because("the parameter 'groupBy' must be workflowRunId");
         }
         boolean hasSteps = !parameters.has("steps") || parameters.flag("steps");
-        Steps reads = new Steps(call);
+        BusyRetries reads = new BusyRetries(call);
         return Json.ok(new RunSearch(parameters, Listing.RUNS)
                 .page(
                         reads,
@@ -170,7 +170,7 @@ final class RunEndpoints {
     }
 
     /** Empty if the run has left the log meanwhile. */
-    private static Optional<ObjectNode> withSteps(QueueCall call, Steps reads, RunView view) {
+    private static Optional<ObjectNode> withSteps(QueueCall call, BusyRetries reads, RunView view) {
         List<Entry> entries = RunSearch.entriesOf(reads, view.run(), view.entries());
         if (entries.isEmpty()) {
             return Optional.empty();
@@ -197,7 +197,7 @@ final class RunEndpoints {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (view.ending().isPresent()
                     || leftMillis <= 0
-                    || !Steps.pause(Duration.ofMillis(Math.min(pauseMillis, leftMillis)))) {
+                    || !BusyRetries.pause(Duration.ofMillis(Math.min(pauseMillis, leftMillis)))) {
                 return Json.ok(RunJson.of(view));
             }
         }

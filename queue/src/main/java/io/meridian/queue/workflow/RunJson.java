@@ -3,11 +3,12 @@ package io.meridian.queue.workflow;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.workflow.RunOperations;
 import io.meridian.engine.queue.workflow.model.FailedAttempt;
 import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.queue.json.Json;
@@ -46,7 +47,7 @@ final class RunJson {
             if (failure.isDeadLetter()) {
                 json.put("dlqId", failure.deadLetterId());
             }
-            failure.notice().ifPresent(notice -> json.set("failureFunction", failureFunctionOf(failure, notice)));
+            failure.callback().ifPresent(callback -> json.set("failureFunction", failureFunctionOf(failure, callback)));
         });
         return json;
     }
@@ -58,36 +59,36 @@ final class RunJson {
                 .put("workflowRunCreatedAt", createdMillis);
     }
 
-    private static ObjectNode failureFunctionOf(Failure failure, Failure.Notice notice) {
-        ObjectNode json = outcomeOf(notice)
-                .put("messageId", notice.messageId())
-                .put("url", notice.url())
+    private static ObjectNode failureFunctionOf(Failure failure, FailureCallback callback) {
+        ObjectNode json = outcomeOf(callback)
+                .put("messageId", callback.messageId())
+                .put("url", callback.url())
                 .put("dlqId", failure.deadLetterId())
-                .put("failStatus", failure.answer().status())
-                .put("failResponse", reasonOf(failure.answer()).toString());
-        json.set("failHeaders", Json.of(failure.answer().headers()));
-        putErrors(json, notice.errors());
+                .put("failStatus", failure.response().status())
+                .put("failResponse", reasonOf(failure.response()).toString());
+        json.set("failHeaders", Json.of(failure.response().headers()));
+        putErrors(json, callback.errors());
         return json;
     }
 
-    private static ObjectNode outcomeOf(Failure.Notice notice) {
-        ObjectNode json = Json.object().put("state", nameOf(notice.state()));
-        Answer answer = notice.answer();
-        if (answer.status() != 0) {
-            json.put("responseStatus", answer.status());
-            Json.putHeaders(json, "responseHeaders", answer.headers());
-            Json.putText(json, "responseBody", answer.body().toString());
+    private static ObjectNode outcomeOf(FailureCallback callback) {
+        ObjectNode json = Json.object().put("state", nameOf(callback.state()));
+        DestinationResponse response = callback.response();
+        if (response.status() != 0) {
+            json.put("responseStatus", response.status());
+            Json.putHeaders(json, "responseHeaders", response.headers());
+            Json.putText(json, "responseBody", response.body().toString());
         }
         return json;
     }
 
-    static String nameOf(Failure.State state) {
+    static String nameOf(FailureCallback.State state) {
         return "CALLBACK_" + state;
     }
 
     /** The server's own reason for a failure, or else the response. */
-    private static Bytes reasonOf(Answer answer) {
-        return answer.error().isEmpty() ? answer.body() : Bytes.of(answer.error());
+    private static Bytes reasonOf(DestinationResponse response) {
+        return response.error().isEmpty() ? response.body() : Bytes.of(response.error());
     }
 
     /** A dead letter shows the message that failed, with the run's payload as its body. */
@@ -100,22 +101,24 @@ final class RunJson {
                 .put("workflowRunId", run.id())
                 .put("workflowUrl", run.url())
                 .put("workflowCreatedAt", run.createdMillis());
-        Answer answer = failure.answer();
-        MessageJson.putAnswer(json, new Answer(answer.status(), answer.headers(), reasonOf(answer), answer.error()));
-        failure.notice().ifPresent(notice -> json.set("failureCallbackInfo", outcomeOf(notice)));
+        DestinationResponse response = failure.response();
+        MessageJson.putResponse(
+                json,
+                new DestinationResponse(response.status(), response.headers(), reasonOf(response), response.error()));
+        failure.callback().ifPresent(callback -> json.set("failureCallbackInfo", outcomeOf(callback)));
         return json;
     }
 
     static void putErrors(ObjectNode json, List<FailedAttempt> attempts) {
         for (FailedAttempt attempt : attempts) {
-            Answer answer = attempt.answer();
+            DestinationResponse response = attempt.response();
             json.withArrayProperty("errors")
                     .addObject()
-                    .put("error", answer.error().isEmpty() ? "status " + answer.status() : answer.error())
-                    .put("status", answer.status())
-                    .put("body", answer.body().toString())
+                    .put("error", response.error().isEmpty() ? "status " + response.status() : response.error())
+                    .put("status", response.status())
+                    .put("body", response.body().toString())
                     .put("time", attempt.millis())
-                    .set("headers", Json.of(answer.headers()));
+                    .set("headers", Json.of(response.headers()));
         }
     }
 }

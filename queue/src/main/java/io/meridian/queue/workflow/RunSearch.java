@@ -11,7 +11,7 @@ import io.meridian.engine.queue.workflow.RunFilter;
 import io.meridian.engine.queue.workflow.RunQueries;
 import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.Entry;
-import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.RunView;
 import io.meridian.engine.queue.workflow.model.StepRecord;
@@ -19,10 +19,10 @@ import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.inspect.Filters;
 import io.meridian.queue.inspect.Selection;
 import io.meridian.queue.json.Json;
+import io.meridian.queue.paging.BusyRetries;
 import io.meridian.queue.paging.Cursors;
 import io.meridian.queue.paging.Page;
 import io.meridian.queue.paging.Parameters;
-import io.meridian.queue.paging.Steps;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -81,9 +81,10 @@ final class RunSearch {
         if (!urls.isEmpty() && !matchesUrlPrefix) {
             common = common.and(Filter.Field.URL, urls);
         }
-        List<String> noticeStates =
-                Arrays.stream(Failure.State.values()).map(RunJson::nameOf).toList();
-        List<String> givenNoticeStates = allOf("failureFunctionState", noticeStates);
+        List<String> callbackStates = Arrays.stream(FailureCallback.State.values())
+                .map(RunJson::nameOf)
+                .toList();
+        List<String> givenCallbackStates = allOf("failureFunctionState", callbackStates);
         Optional<Long> createdMillis = parameters.number("workflowCreatedAt");
         if (createdMillis.equals(Optional.of(0L))) {
             throw QueueError.INVALID.because("the parameter 'workflowCreatedAt' must be positive");
@@ -94,8 +95,8 @@ final class RunSearch {
                 matchesUrlPrefix ? urls : List.of(),
                 createdMillis.orElse(0L),
                 states,
-                Arrays.stream(Failure.State.values())
-                        .filter(state -> givenNoticeStates.contains(RunJson.nameOf(state)))
+                Arrays.stream(FailureCallback.State.values())
+                        .filter(state -> givenCallbackStates.contains(RunJson.nameOf(state)))
                         .toList());
     }
 
@@ -130,7 +131,11 @@ final class RunSearch {
      * @param render gives nothing for a run that has left the log meanwhile
      */
     ObjectNode page(
-            Steps reads, String field, int count, boolean countsSteps, Function<RunView, Optional<ObjectNode>> render) {
+            BusyRetries reads,
+            String field,
+            int count,
+            boolean countsSteps,
+            Function<RunView, Optional<ObjectNode>> render) {
         ObjectNode json = Json.object();
         ArrayNode items = json.putArray(field);
         Page.Source<RunView> source = matches(countsSteps);
@@ -144,7 +149,7 @@ final class RunSearch {
     }
 
     /** A run's first entries; none if it has left the log meanwhile. */
-    static List<Entry> entriesOf(Steps reads, Run run, int count) {
+    static List<Entry> entriesOf(BusyRetries reads, Run run, int count) {
         List<Entry> entries = new ArrayList<>();
         while (entries.size() < count) {
             List<Entry> more = reads.run(new RunQueries.ReadEntries(run.number(), entries.size(), count));
@@ -157,7 +162,7 @@ final class RunSearch {
     }
 
     /** The records of a run's steps, by id. */
-    static Map<Integer, StepRecord> stepsOf(Steps reads, Run run) {
+    static Map<Integer, StepRecord> stepsOf(BusyRetries reads, Run run) {
         Map<Integer, StepRecord> steps = new HashMap<>();
         for (int from = 0; ; ) {
             RunQueries.StepSlice slice = reads.run(new RunQueries.ReadSteps(run.number(), from));

@@ -91,7 +91,7 @@ final class StepsJson {
                 .put("state", openStateOf(id));
         List<FailedAttempt> errors = errorsOf(id);
         errors.reversed().stream()
-                .flatMap(error -> Header.find(error.answer().headers(), "Upstash-Error-Step-Name").stream())
+                .flatMap(error -> Header.find(error.response().headers(), "Upstash-Error-Step-Name").stream())
                 .findFirst()
                 .ifPresent(name -> json.put("stepName", name));
         putAttempts(json, id);

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.ForwardedHeaders;
@@ -259,7 +258,7 @@ public final class WorkflowActions {
         Optional<Integer> retries =
                 options.find("Upstash-Retries").map(_ -> given.target().retries());
         retries.ifPresent(count ->
-                Publisher.requireAtMost("maxRetries", count, call.limits().retries()));
+                QueueError.requireQuota("maxRetries", count, call.limits().retries()));
         return new OptionChanges(
                 retries,
                 options.find("Upstash-Retry-Delay"),

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
 import io.meridian.engine.queue.model.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ final class ConnectionTest {
     void aConnectionIsReusedOnlyByItsDatabaseAndHostName() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(always(OK));
         for (int i = 0; i < 3; i++) {
-            assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.DELIVERED);
         }
         assertThat(receiver.connections()).isEqualTo(1);
         await(fixture.start("other", delivery(message(receiver.url()), 0, false)));
@@ -52,7 +52,7 @@ final class ConnectionTest {
         ScriptedReceiver receiver = fixture.receiver(always(OK));
         fixture.send(receiver.url());
         fixture.rules = List.of("no-public");
-        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.FATAL);
+        assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.FATAL);
         assertThat(receiver.ended.take()).isEqualTo(1);
         assertThat(receiver.requests).hasSize(1);
     }
@@ -64,8 +64,8 @@ final class ConnectionTest {
         fixture.names.put("hooks.test", List.of(ScriptedReceiver.ADDRESS));
         fixture.cluster = (_, port) -> port == receiver.port();
         Attempt attempt = fixture.send("http://hooks.test:" + receiver.port());
-        assertThat(attempt.verdict()).isEqualTo(Verdict.FATAL);
-        assertThat(attempt.answer().error())
+        assertThat(attempt.outcome()).isEqualTo(Outcome.FATAL);
+        assertThat(attempt.response().error())
                 .contains("hooks.test", "not allowed")
                 .doesNotContain("127.0.0.1");
         assertThat(receiver.connections()).isZero();
@@ -75,8 +75,8 @@ final class ConnectionTest {
     void anUnknownNameIsRetried() {
         fixture.rules = List.of("*.test", "no-public");
         Attempt attempt = fixture.send("http://missing.test");
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-        assertThat(attempt.answer().error()).isEqualTo("cannot resolve missing.test: no such host");
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+        assertThat(attempt.response().error()).isEqualTo("cannot resolve missing.test: no such host");
     }
 
     @Test
@@ -89,11 +89,11 @@ final class ConnectionTest {
             fixture.rules = List.of("*.test", "no-public");
             fixture.names.put("two.test", List.of(refusing, ScriptedReceiver.ADDRESS));
             fixture.names.put("one.test", List.of(refusing));
-            assertThat(fixture.send("http://two.test:" + receiver.port()).verdict())
-                    .isEqualTo(Verdict.DELIVERED);
+            assertThat(fixture.send("http://two.test:" + receiver.port()).outcome())
+                    .isEqualTo(Outcome.DELIVERED);
             Attempt failed = fixture.send("http://one.test:" + receiver.port());
-            assertThat(failed.verdict()).isEqualTo(Verdict.RETRYABLE);
-            assertThat(failed.answer().error())
+            assertThat(failed.outcome()).isEqualTo(Outcome.RETRYABLE);
+            assertThat(failed.response().error())
                     .isEqualTo("cannot connect to one.test:" + receiver.port() + ": connection refused");
         }
     }
@@ -108,8 +108,8 @@ final class ConnectionTest {
                 Socket _ = new Socket(ScriptedReceiver.ADDRESS, listener.getLocalPort())) {
             String authority = "127.0.0.1:" + listener.getLocalPort();
             Attempt attempt = fixture.send("http://" + authority);
-            assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-            assertThat(attempt.answer().error()).isEqualTo("cannot connect to " + authority + ": timed out");
+            assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+            assertThat(attempt.response().error()).isEqualTo("cannot connect to " + authority + ": timed out");
         }
     }
 
@@ -157,7 +157,7 @@ final class ConnectionTest {
                 peer.write(farewell);
             });
             fixture.send(receiver.url());
-            assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.DELIVERED);
             assertThat(receiver.connections()).isEqualTo(2);
         }
     }
@@ -170,7 +170,7 @@ final class ConnectionTest {
             }
         });
         fixture.send(receiver.url());
-        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.RETRYABLE);
         assertThat(receiver.connections()).isEqualTo(2);
     }
 
@@ -179,7 +179,7 @@ final class ConnectionTest {
         ScriptedReceiver receiver =
                 fixture.receiver(peer -> peer.read().write(OK).read().write("HTTP/1."));
         fixture.send(receiver.url());
-        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.RETRYABLE);
         assertThat(receiver.connections()).isEqualTo(1);
     }
 
@@ -191,7 +191,7 @@ final class ConnectionTest {
             peer.awaitClose();
         });
         fixture.send(receiver.url());
-        assertThat(fixture.send(receiver.url()).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(fixture.send(receiver.url()).outcome()).isEqualTo(Outcome.RETRYABLE);
         assertThat(receiver.connections()).isEqualTo(1);
     }
 
@@ -209,18 +209,18 @@ final class ConnectionTest {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.awaitClose());
         Attempt attempt =
                 fixture.send(message("").withTarget(new Target(receiver.url(), "POST", List.of(), 100, 3, "")));
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-        assertThat(attempt.answer().status()).isZero();
-        assertThat(attempt.answer().error()).contains("timeout of 100 ms");
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+        assertThat(attempt.response().status()).isZero();
+        assertThat(attempt.response().error()).contains("timeout of 100 ms");
     }
 
     @Test
     @Tag("long")
     void aReceiverThatReadsAndHangsHoldsNoBody() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().awaitClose());
-        Sending sending = fixture.start("main", delivery(message(receiver.url()), 0, false));
-        sending.bodyDropped().get();
-        assertThat(sending.attempt()).isNotDone();
+        PendingAttempt pending = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        pending.bodyDropped().get();
+        assertThat(pending.attempt()).isNotDone();
     }
 
     @Test
@@ -231,30 +231,30 @@ final class ConnectionTest {
         ScriptedReceiver receiver = fixture.receiver(_ -> done.await());
         Attempt attempt = fixture.send(message(receiver.url()).withBody(Bytes.of(new byte[60 << 20])));
         done.countDown();
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-        assertThat(attempt.answer().error()).contains("has not read the request");
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+        assertThat(attempt.response().error()).contains("has not read the request");
     }
 
     @Test
     void anUnreadRequestCanBeFailed() throws Exception {
         CountDownLatch done = new CountDownLatch(1);
         ScriptedReceiver receiver = fixture.receiver(_ -> done.await());
-        Sending unread = fixture.start(
+        PendingAttempt unread = fixture.start(
                 "main", delivery(message(receiver.url()).withBody(Bytes.of(new byte[20 << 20])), 0, false));
 
         unread.failUnlessWritten("too slow");
 
         Attempt attempt = await(unread);
         done.countDown();
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-        assertThat(attempt.answer().error()).isEqualTo("too slow");
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+        assertThat(attempt.response().error()).isEqualTo("too slow");
     }
 
     @Test
     void abortAndCloseReturnTheMessage() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().awaitClose());
-        Sending aborted = fixture.start("main", delivery(message(receiver.url()), 0, false));
-        Sending closed = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        PendingAttempt aborted = fixture.start("main", delivery(message(receiver.url()), 0, false));
+        PendingAttempt closed = fixture.start("main", delivery(message(receiver.url()), 0, false));
         receiver.requests.take();
         receiver.requests.take();
         aborted.abort();

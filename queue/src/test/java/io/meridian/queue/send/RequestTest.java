@@ -18,7 +18,7 @@ import com.standardwebhooks.exceptions.WebhookVerificationException;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Origin;
@@ -107,8 +107,8 @@ final class RequestTest {
                 valid.withUrl(receiver.url() + "/secret HTTP/1.1\r\nInjected: 1"),
                 new Target(receiver.url(), "GET / HTTP/1.1\r\n", List.of(), 0, 3, ""))) {
             Attempt attempt = fixture.send(message("").withTarget(target));
-            assertThat(attempt.verdict()).isEqualTo(Verdict.FATAL);
-            assertThat(attempt.answer().error()).isNotEmpty().doesNotContain("secret");
+            assertThat(attempt.outcome()).isEqualTo(Outcome.FATAL);
+            assertThat(attempt.response().error()).isNotEmpty().doesNotContain("secret");
         }
         assertThat(receiver.connections()).isZero();
     }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.QueueLimits;
@@ -40,9 +40,9 @@ final class ResponseTest {
                 "HTTP/1.1 200 OK\r\n\r\nok",
                 "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + OK)) {
             Attempt attempt = answeredBy(response);
-            assertThat(attempt.verdict()).as(response).isEqualTo(Verdict.DELIVERED);
-            assertThat(attempt.answer().body()).as(response).hasToString("ok");
-            assertThat(attempt.answer().isBodyCut()).as(response).isFalse();
+            assertThat(attempt.outcome()).as(response).isEqualTo(Outcome.DELIVERED);
+            assertThat(attempt.response().body()).as(response).hasToString("ok");
+            assertThat(attempt.response().isBodyCut()).as(response).isFalse();
         }
     }
 
@@ -56,17 +56,17 @@ final class ResponseTest {
                 .write("HTTP/1.1 304 Not Modified\r\nContent-Length: 9\r\n\r\n")
                 .awaitClose());
         MessageSpec head = MessageSpec.of(new Target(receiver.url(), "HEAD", List.of(), 0, 0, ""), Bytes.EMPTY);
-        assertThat(fixture.send(head).answer().status()).isEqualTo(200);
-        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(204);
-        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(304);
+        assertThat(fixture.send(head).response().status()).isEqualTo(200);
+        assertThat(fixture.send(receiver.url()).response().status()).isEqualTo(204);
+        assertThat(fixture.send(receiver.url()).response().status()).isEqualTo(304);
     }
 
     @Test
     void aRedirectIsAFailureAndIsNotFollowed() throws Exception {
         ScriptedReceiver other = fixture.receiver(always(OK));
         Attempt attempt = answeredBy("HTTP/1.1 307 Moved\r\nLocation: " + other.url() + "\r\n\r\n");
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-        assertThat(attempt.answer().headers()).containsExactly(new Header("Location", other.url()));
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+        assertThat(attempt.response().headers()).containsExactly(new Header("Location", other.url()));
         assertThat(other.connections()).isZero();
     }
 
@@ -79,17 +79,17 @@ final class ResponseTest {
                 "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n",
                 "HTTP/1.1 102 Processing\r\n\r\n".repeat(1_001) + OK)) {
             Attempt attempt = answeredBy(response);
-            assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
-            assertThat(attempt.answer().status()).isZero();
-            assertThat(attempt.answer().error()).isNotEmpty().doesNotContain("ERR");
+            assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
+            assertThat(attempt.response().status()).isZero();
+            assertThat(attempt.response().error()).isNotEmpty().doesNotContain("ERR");
         }
     }
 
     @Test
     void aSurplusResponseIsNotTakenForThatOfTheNextRequest() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(always("HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n" + OK));
-        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(500);
-        assertThat(fixture.send(receiver.url()).answer().status()).isEqualTo(500);
+        assertThat(fixture.send(receiver.url()).response().status()).isEqualTo(500);
+        assertThat(fixture.send(receiver.url()).response().status()).isEqualTo(500);
     }
 
     @Test
@@ -101,12 +101,12 @@ final class ResponseTest {
                 peer.write(block);
             }
         });
-        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).verdict())
-                .isEqualTo(Verdict.DELIVERED);
+        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).outcome())
+                .isEqualTo(Outcome.DELIVERED);
         Attempt whole = fixture.send(receiver.url());
-        assertThat(whole.verdict()).isEqualTo(Verdict.DELIVERED);
-        assertThat(whole.answer().isBodyCut()).isTrue();
-        assertThat(whole.answer().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
+        assertThat(whole.outcome()).isEqualTo(Outcome.DELIVERED);
+        assertThat(whole.response().isBodyCut()).isTrue();
+        assertThat(whole.response().body().length()).isEqualTo(QueueLimits.INITIAL.messageBytes());
         assertThat(List.of(receiver.ended.take(), receiver.ended.take())).containsExactlyInAnyOrder(1, 2);
     }
 
@@ -115,8 +115,8 @@ final class ResponseTest {
         fixture.drainMillis = 20;
         ScriptedReceiver receiver = fixture.receiver(
                 peer -> peer.read().write(CHUNKED + "1\r\no\r\n").awaitClose());
-        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).verdict())
-                .isEqualTo(Verdict.DELIVERED);
+        assertThat(fixture.send(delivery(message(receiver.url()), 0, false)).outcome())
+                .isEqualTo(Outcome.DELIVERED);
         assertThat(receiver.ended.take()).isEqualTo(1);
     }
 
@@ -124,20 +124,20 @@ final class ResponseTest {
     void aBrokenBodyFailsOnlyTheCallOfAWorkflow() throws Exception {
         ScriptedReceiver receiver = fixture.receiver(peer -> peer.read().write(CHUNKED + "1\r\no\r\n"));
         Attempt plain = fixture.send(receiver.url());
-        assertThat(plain.verdict()).isEqualTo(Verdict.DELIVERED);
-        assertThat(plain.answer().isBodyCut()).isTrue();
+        assertThat(plain.outcome()).isEqualTo(Outcome.DELIVERED);
+        assertThat(plain.response().isBodyCut()).isTrue();
         MessageSpec call = message(receiver.url()).withWorkflow(new WorkflowLink(1, WorkflowLink.Role.CALL, 1));
-        assertThat(fixture.send(call).verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(fixture.send(call).outcome()).isEqualTo(Outcome.RETRYABLE);
     }
 
     @Test
     void onlyAnExcerptOfAFailureIsKeptUnlessTheBodyIsNeeded() throws Exception {
         ScriptedReceiver receiver =
                 fixture.receiver(always("HTTP/1.1 500 Error\r\nContent-Length: 9000\r\n\r\n" + "x".repeat(9_000)));
-        Answer excerpt =
-                fixture.send(delivery(message(receiver.url()), 0, false)).answer();
-        assertThat(excerpt.body().length()).isEqualTo(Answer.EXCERPT_BYTES);
-        assertThat(fixture.send(receiver.url()).answer().body().length()).isEqualTo(9_000);
+        DestinationResponse excerpt =
+                fixture.send(delivery(message(receiver.url()), 0, false)).response();
+        assertThat(excerpt.body().length()).isEqualTo(DestinationResponse.EXCERPT_BYTES);
+        assertThat(fixture.send(receiver.url()).response().body().length()).isEqualTo(9_000);
         assertThat(receiver.connections()).isEqualTo(1);
     }
 
@@ -146,14 +146,14 @@ final class ResponseTest {
         fixture.responseBytes = 100_000;
         ScriptedReceiver receiver =
                 fixture.receiver(always("HTTP/1.1 200 OK\r\nContent-Length: 500000\r\n\r\n" + "x".repeat(500_000)));
-        List<Sending> all = IntStream.range(0, 12)
+        List<PendingAttempt> all = IntStream.range(0, 12)
                 .mapToObj(i -> fixture.start("db" + i % 3, delivery(message(receiver.url()), 0, true)))
                 .toList();
-        all.forEach(sending -> {
-            var _ = sending.attempt().thenRun(sending::release);
+        all.forEach(pending -> {
+            var _ = pending.attempt().thenRun(pending::release);
         });
         assertThat(all.stream().map(SenderFixture::await))
-                .allMatch(attempt -> attempt.answer().body().length() == 500_000);
+                .allMatch(attempt -> attempt.response().body().length() == 500_000);
     }
 
     @Test
@@ -165,13 +165,13 @@ final class ResponseTest {
                 peer -> peer.read().write(head + "x".repeat(150_000)).awaitClose());
         ScriptedReceiver quick = fixture.receiver(always(head + "x".repeat(200_000)));
         for (int i = 0; i < 12; i++) {
-            Sending stalled = fixture.start("slow" + i % 4, delivery(message(stalling.url()), 0, true));
+            PendingAttempt stalled = fixture.start("slow" + i % 4, delivery(message(stalling.url()), 0, true));
             var _ = stalled.attempt().thenRun(stalled::release);
             stalling.requests.take();
         }
 
         for (int i = 0; i < 3; i++) {
-            assertThat(fixture.send(quick.url()).answer().body().length()).isEqualTo(200_000);
+            assertThat(fixture.send(quick.url()).response().body().length()).isEqualTo(200_000);
         }
     }
 
@@ -181,18 +181,18 @@ final class ResponseTest {
         ScriptedReceiver receiver =
                 fixture.receiver(always("HTTP/1.1 200 OK\r\nContent-Length: 2000000\r\n\r\n" + "x".repeat(2_000_000)));
         Delivery delivery = delivery(message(receiver.url()), 0, true);
-        Sending first = fixture.start("main", delivery);
+        PendingAttempt first = fixture.start("main", delivery);
         first.attempt().join();
-        Sending second = fixture.start("main", delivery);
+        PendingAttempt second = fixture.start("main", delivery);
         assertThat(SenderFixture.await(fixture.start("other", delivery))
-                        .answer()
+                        .response()
                         .body()
                         .length())
                 .isEqualTo(2_000_000);
         assertThat(second.attempt()).isNotDone();
 
         first.release();
-        assertThat(SenderFixture.await(second).answer().body().length()).isEqualTo(2_000_000);
+        assertThat(SenderFixture.await(second).response().body().length()).isEqualTo(2_000_000);
     }
 
     @Test
@@ -202,7 +202,7 @@ final class ResponseTest {
             peer.write("HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n");
         });
         MessageSpec large = message(receiver.url()).withBody(Bytes.of(new byte[8 << 20]));
-        assertThat(fixture.send(large).answer().status()).isEqualTo(413);
+        assertThat(fixture.send(large).response().status()).isEqualTo(413);
     }
 
     private Attempt answeredBy(String response) throws Exception {
@@ -219,7 +219,7 @@ final class ResponseTest {
         Attempt attempt =
                 fixture.send(message(receiver.url()).withWorkflow(new WorkflowLink(1, WorkflowLink.Role.CALL, 1)));
 
-        assertThat(attempt.verdict()).isEqualTo(Verdict.FATAL);
-        assertThat(attempt.answer().error()).contains("longer than");
+        assertThat(attempt.outcome()).isEqualTo(Outcome.FATAL);
+        assertThat(attempt.response().error()).contains("longer than");
     }
 }

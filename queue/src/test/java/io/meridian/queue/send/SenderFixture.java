@@ -63,9 +63,9 @@ final class SenderFixture implements AfterEachCallback {
                 needsResponseBody);
     }
 
-    static Attempt await(Sending sending) {
-        Attempt attempt = sending.attempt().orTimeout(60, TimeUnit.SECONDS).join();
-        sending.release();
+    static Attempt await(PendingAttempt pending) {
+        Attempt attempt = pending.attempt().orTimeout(60, TimeUnit.SECONDS).join();
+        pending.release();
         return attempt;
     }
 
@@ -103,7 +103,7 @@ final class SenderFixture implements AfterEachCallback {
         return addresses;
     }
 
-    Sending start(String database, Delivery delivery) {
+    PendingAttempt start(String database, Delivery delivery) {
         QueuePolicy policy = new QueuePolicy(QueueLimits.INITIAL, rules, Optional.empty(), signsStandardWebhooks);
         return sender().send(database, delivery, KEYS, policy);
     }

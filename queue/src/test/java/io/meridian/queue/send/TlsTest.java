@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -75,14 +75,14 @@ final class TlsTest {
         });
         String url = "https://hooks.test:" + receiver.port();
         assertThat(fixture.send(message(url).withBody(Bytes.of(new byte[5 << 20])))
-                        .verdict())
-                .isEqualTo(Verdict.DELIVERED);
+                        .outcome())
+                .isEqualTo(Outcome.DELIVERED);
         assertThat(receiver.requests.take().body.length).isEqualTo(5 << 20);
-        assertThat(fixture.send(url).answer().body()).hasToString("ok");
+        assertThat(fixture.send(url).response().body()).hasToString("ok");
         assertThat(names).containsExactly(new SNIHostName("hooks.test"));
 
-        assertThat(fixture.send("https://hooks.test.:" + receiver.port()).verdict())
-                .isEqualTo(Verdict.DELIVERED);
+        assertThat(fixture.send("https://hooks.test.:" + receiver.port()).outcome())
+                .isEqualTo(Outcome.DELIVERED);
     }
 
     @Test
@@ -90,7 +90,7 @@ final class TlsTest {
         ScriptedReceiver receiver = fixture.receiver(
                 server.getServerSocketFactory(), peer -> peer.read().write("HTTP/1.1 200 OK\r\n\r\nok"));
         assertThat(fixture.send("https://hooks.test:" + receiver.port())
-                        .answer()
+                        .response()
                         .body())
                 .hasToString("ok");
     }
@@ -113,7 +113,7 @@ final class TlsTest {
         ScriptedReceiver receiver = fixture.receiver(
                 peer -> peer.write("HTTP/1.1 400 Bad Request\r\n\r\n").awaitClose());
         assertThat(fixture.send("https://hooks.test:" + receiver.port())
-                        .answer()
+                        .response()
                         .error())
                 .containsAnyOf("the port does not use TLS", "closed before the request");
     }
@@ -121,8 +121,8 @@ final class TlsTest {
     private String errorAt(String host) throws Exception {
         ScriptedReceiver receiver = fixture.receiver(server.getServerSocketFactory(), always(OK));
         Attempt attempt = fixture.send("https://" + host + ":" + receiver.port());
-        assertThat(attempt.verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(attempt.outcome()).isEqualTo(Outcome.RETRYABLE);
         assertThat(receiver.requests).isEmpty();
-        return attempt.answer().error();
+        return attempt.response().error();
     }
 }

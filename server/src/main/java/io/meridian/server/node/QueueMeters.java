@@ -68,12 +68,12 @@ final class QueueMeters {
 
     private void registerDeliveries(DeliveryParts deliveries) {
         DispatchStats stats = deliveries.stats();
-        for (Attempt.Verdict verdict : Attempt.Verdict.values()) {
+        for (Attempt.Outcome outcome : Attempt.Outcome.values()) {
             meters.count(
                     "meridian.queue.attempts",
                     "Delivery attempts that this node has ended, by result.",
-                    Map.of("result", verdict.name().toLowerCase(Locale.ROOT)),
-                    () -> stats.attempts(verdict));
+                    Map.of("result", outcome.name().toLowerCase(Locale.ROOT)),
+                    () -> stats.attempts(outcome));
         }
         meters.gauge(
                 "meridian.queue.deliveries.in.flight",

@@ -6,6 +6,7 @@ import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.Receipt;
 import io.meridian.engine.queue.model.UrlGroup;
 import java.util.List;
@@ -35,8 +36,8 @@ public record Publish(List<Publication> publications) implements QueueOperation.
             } else {
                 messages++;
             }
-            Publisher.requireAtMost("maxBatchMessages", messages, MESSAGES_MAX);
-            Publisher.requireAtMost("maxFanOutSize", copiedBytes, Publisher.FAN_OUT_BYTES_MAX);
+            QueueError.requireQuota("maxBatchMessages", messages, MESSAGES_MAX);
+            QueueError.requireQuota("maxFanOutSize", copiedBytes, Publisher.FAN_OUT_BYTES_MAX);
         }
     }
 }

@@ -12,7 +12,7 @@ import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.inspect.DeadLetterOperations;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.inspect.ReadOverview;
-import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.inspect.SearchMessages;
 import io.meridian.engine.queue.manage.FifoQueueOperations;
 import io.meridian.engine.queue.manage.FlowControlOperations;
 import io.meridian.engine.queue.manage.QueueServiceOperations;
@@ -43,7 +43,7 @@ public final class QueueOperations {
                     List.of(Publish.class, ReadGroupDefaults.class, Sync.class),
                     operationsIn(SigningKeyOperations.class),
                     // Messages, dead letters and the log.
-                    List.of(Search.class, ReadOverview.class),
+                    List.of(SearchMessages.class, ReadOverview.class),
                     operationsIn(MessageOperations.class),
                     operationsIn(DeadLetterOperations.class),
                     // FIFO queues, flow control, URL groups and schedules.

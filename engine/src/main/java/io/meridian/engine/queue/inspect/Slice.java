@@ -4,6 +4,6 @@ package io.meridian.engine.queue.inspect;
 import java.util.List;
 import java.util.Optional;
 
-/** What one {@link Search} has found. */
+/** What one {@link SearchMessages} has found. */
 public record Slice(List<Match> matches, long bytes, Optional<Cursor> rest, boolean isFull)
         implements SearchResult<Match> {}

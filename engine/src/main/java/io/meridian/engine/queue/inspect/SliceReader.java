@@ -7,8 +7,8 @@ import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.StoredMessage;
 import io.meridian.engine.queue.inspect.Filter.Field;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs one {@link Search}. */
+/** Runs one {@link SearchMessages}. */
 final class SliceReader {
     /** How many small rows one read visits while it holds the group's lock. */
     private static final int ROWS_MAX = 1_000;
@@ -26,14 +26,14 @@ final class SliceReader {
 
     private final QueueState queue;
     private final Tables tables;
-    private final Search search;
+    private final SearchMessages search;
     private final Filter filter;
     private final Cursor cursor;
     private final List<Match> matches = new ArrayList<>();
     private long bytes;
     private long rows;
 
-    SliceReader(QueueState queue, Search search) {
+    SliceReader(QueueState queue, SearchMessages search) {
         this.queue = queue;
         this.tables = queue.tables();
         this.search = search;
@@ -81,21 +81,21 @@ final class SliceReader {
     private Optional<Match> matchOf(DeadLetter letter) {
         boolean mayMatch = letter.message() <= cursor.lastNumber()
                 && filter.covers(letter.millis())
-                && allowsStatusOf(Optional.of(letter.answer()));
+                && allowsStatusOf(Optional.of(letter.response()));
         return mayMatch ? matchOf(letter.message(), Optional.of(letter), Optional.empty()) : Optional.empty();
     }
 
     private Optional<Match> matchOf(Event event) {
         boolean mayMatch = filter.covers(event.millis())
                 && filter.allows(Field.STATE, event.state().name())
-                && allowsStatusOf(event.answer());
+                && allowsStatusOf(event.response());
         return mayMatch ? matchOf(event.message(), Optional.empty(), Optional.of(event)) : Optional.empty();
     }
 
-    private boolean allowsStatusOf(Optional<Answer> answer) {
+    private boolean allowsStatusOf(Optional<DestinationResponse> response) {
         return filter.allows(
                 Field.RESPONSE_STATUS,
-                answer.map(given -> Integer.toString(given.status())).orElse(""));
+                response.map(given -> Integer.toString(given.status())).orElse(""));
     }
 
     private Optional<Match> matchOf(long message, Optional<DeadLetter> letter, Optional<Event> event) {
@@ -111,9 +111,9 @@ final class SliceReader {
         bytes += bytesBesidesBody(match.message().number(), match.bodyBytes())
                 + match.stored().spec().body().length()
                 + match.letter()
-                        .map(DeadLetter::answer)
-                        .or(() -> match.event().flatMap(Event::answer))
-                        .map(answer -> answer.body().length())
+                        .map(DeadLetter::response)
+                        .or(() -> match.event().flatMap(Event::response))
+                        .map(response -> response.body().length())
                         .orElse(0);
     }
 

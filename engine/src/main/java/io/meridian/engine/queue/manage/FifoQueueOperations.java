@@ -4,7 +4,6 @@ package io.meridian.engine.queue.manage;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.FifoQueues;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.QueueTables;
@@ -27,7 +26,7 @@ public final class FifoQueueOperations {
             if (fifos.find(name).isEmpty()) {
                 queue.requireMemory();
             }
-            Publisher.requireAtMost(
+            QueueError.requireQuota(
                     "maxParallelism", parallelism.orElse(0), queue.limits().parallelism());
             FifoQueue fifo = fifos.findOrCreate(name);
             fifos.configure(fifo, parallelism.orElse(fifo.parallelism()), isPaused.orElse(fifo.isPaused()));
@@ -46,7 +45,7 @@ public final class FifoQueueOperations {
     }
 
     /** Reads a queue. */
-    public record GetFifoQueue(String name) implements QueueOperation.Read<FifoQueue> {
+    public record ReadFifoQueue(String name) implements QueueOperation.Read<FifoQueue> {
         @Override
         public FifoQueue run(QueueState queue) {
             return require(queue, name);

@@ -21,7 +21,7 @@ public final class FlowControlOperations {
     public record Status(FlowControl limits, Controls controls, Lane.Window window, long waiting, int active) {}
 
     /** Reads a key. */
-    public record GetFlowControl(String key) implements QueueOperation.Read<Status> {
+    public record ReadFlowControl(String key) implements QueueOperation.Read<Status> {
         @Override
         public Status run(QueueState queue) {
             return current(queue, require(queue, key));

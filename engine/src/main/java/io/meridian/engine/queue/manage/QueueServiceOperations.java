@@ -11,7 +11,7 @@ public final class QueueServiceOperations {
     private QueueServiceOperations() {}
 
     /** Reads the counters, and whether the queue is paused. */
-    public record GetQueueTotals() implements QueueOperation.Read<Totals.Stored> {
+    public record ReadQueueTotals() implements QueueOperation.Read<Totals.Stored> {
         @Override
         public Totals.Stored run(QueueState queue) {
             return queue.totals().current();

@@ -3,7 +3,6 @@ package io.meridian.engine.queue.manage;
 
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.QueueTables;
@@ -26,12 +25,12 @@ public final class UrlGroupOperations {
         @Override
         public Integer run(QueueState queue) {
             queue.requireMemory();
-            Publisher.requireAtMost(
+            QueueError.requireQuota(
                     "maxEndpointsPerUrlGroup", endpoints.size(), queue.limits().endpoints());
             UrlGroup group = find(queue, name).orElseGet(() -> {
                 long count =
                         queue.tables().rows(QueueTables.URL_GROUPS, Key.ROOT).count();
-                Publisher.requireAtMost(
+                QueueError.requireQuota(
                         "maxUrlGroups", count + 1, queue.limits().urlGroups());
                 return new UrlGroup(name, queue.nowMillis(), 0, List.of(), List.of());
             });
@@ -40,7 +39,7 @@ public final class UrlGroupOperations {
                 all.removeIf(old -> matches(added, old));
                 all.add(added);
             }
-            Publisher.requireAtMost(
+            QueueError.requireQuota(
                     "maxEndpointsPerUrlGroup", all.size(), queue.limits().endpoints());
             return save(queue, group, all, group.defaults());
         }
@@ -69,7 +68,7 @@ public final class UrlGroupOperations {
     }
 
     /** Reads a group. */
-    public record GetUrlGroup(String name) implements QueueOperation.Read<UrlGroup> {
+    public record ReadUrlGroup(String name) implements QueueOperation.Read<UrlGroup> {
         @Override
         public UrlGroup run(QueueState queue) {
             return queue.publisher().groupOf(name);

@@ -6,9 +6,9 @@ package io.meridian.engine.queue.model;
  *
  * @param retryDelayMillis how long the message waits if it is retried, or was not sent
  */
-public record Attempt(Claim claim, Verdict verdict, long retryDelayMillis, Answer answer) {
+public record Attempt(Claim claim, Outcome outcome, long retryDelayMillis, DestinationResponse response) {
     /** What becomes of the message. */
-    public enum Verdict {
+    public enum Outcome {
         DELIVERED,
         /** It is retried if it has retries left. */
         RETRYABLE,
@@ -19,6 +19,6 @@ public record Attempt(Claim claim, Verdict verdict, long retryDelayMillis, Answe
     }
 
     public static Attempt returned(Claim claim, long delayMillis) {
-        return new Attempt(claim, Verdict.RETURNED, delayMillis, Answer.NONE);
+        return new Attempt(claim, Outcome.RETURNED, delayMillis, DestinationResponse.NONE);
     }
 }

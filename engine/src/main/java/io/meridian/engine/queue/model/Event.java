@@ -8,10 +8,15 @@ import java.util.Optional;
  *
  * @param previous the number of the message's previous event
  * @param nextDeliveryMillis set for CREATED and RETRY
- * @param answer an excerpt for ERROR, and the status for DELIVERED
+ * @param response an excerpt for ERROR, and the status for DELIVERED
  */
 public record Event(
-        long message, long previous, long millis, State state, long nextDeliveryMillis, Optional<Answer> answer) {
+        long message,
+        long previous,
+        long millis,
+        State state,
+        long nextDeliveryMillis,
+        Optional<DestinationResponse> response) {
     /** The names are those of QStash. */
     public enum State {
         CREATED,

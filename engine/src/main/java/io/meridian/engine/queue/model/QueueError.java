@@ -19,6 +19,19 @@ public enum QueueError {
         return new CommandException(name() + " " + reason.replace('\r', ' ').replace('\n', ' '));
     }
 
+    /** Throws QStash's error if a value exceeds a quota. */
+    public static void requireQuota(String quota, long value, long limit) {
+        requireQuota(quota, value, limit, "");
+    }
+
+    /** Like {@link #requireQuota(String, long, long)}, with a text after the value, such as its unit. */
+    public static void requireQuota(String quota, long value, long limit, String suffix) {
+        if (value > limit) {
+            throw PRECONDITION.because(
+                    "quota " + quota + " exceeded, current limit: " + limit + ", got: " + value + suffix);
+        }
+    }
+
     public static Optional<QueueError> of(Reply.Failure failure) {
         return Arrays.stream(values())
                 .filter(error -> error.name().equals(failure.code()))

@@ -2,11 +2,11 @@
 package io.meridian.engine.queue.schedule;
 
 import io.meridian.engine.ordered.Key;
+import io.meridian.engine.queue.Alarm;
 import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.StoredMessage;
-import io.meridian.engine.queue.Timers;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.DueTick;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.schedule.Schedule.Outcome;
@@ -19,8 +19,8 @@ public final class ScheduleEvents implements QueueExtension {
     public static final long FALLBACK_MILLIS = 5_000;
 
     @Override
-    public void onAlarm(QueueState queue, Timers.Alarm alarm) {
-        if (alarm.kind() != Timers.Kind.SCHEDULE) {
+    public void onAlarm(QueueState queue, Alarm alarm) {
+        if (alarm.kind() != Alarm.Kind.SCHEDULE) {
             return;
         }
         Schedules schedules = new Schedules(queue);
@@ -42,10 +42,10 @@ public final class ScheduleEvents implements QueueExtension {
 
     /** The engine cannot tell whether a wrong clock has chosen the next tick, so the dispatcher computes it again. */
     @Override
-    public void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {
+    public void onClockCorrected(QueueState queue, Alarm alarm, long alarmMillis) {
         if (alarm.equals(Schedules.RELEASE)) {
-            queue.timers().move(alarm, alarmMillis, queue.nowMillis());
-        } else if (alarm.kind() == Timers.Kind.SCHEDULE) {
+            queue.alarms().move(alarm, alarmMillis, queue.nowMillis());
+        } else if (alarm.kind() == Alarm.Kind.SCHEDULE) {
             Schedules schedules = new Schedules(queue);
             Schedule schedule = schedules.require(alarm.name());
             schedules.update(schedule, schedule.withAlarm(queue.nowMillis()));
@@ -64,7 +64,7 @@ public final class ScheduleEvents implements QueueExtension {
     }
 
     @Override
-    public void onFinished(QueueState queue, StoredMessage message, Answer last) {
+    public void onFinished(QueueState queue, StoredMessage message, DestinationResponse last) {
         String id = message.spec().origin().schedule();
         if (id.isEmpty()) {
             return;

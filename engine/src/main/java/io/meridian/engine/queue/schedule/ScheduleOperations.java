@@ -10,6 +10,7 @@ import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.Ids;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.NamePage;
+import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.schedule.Schedule.Last;
 import io.meridian.engine.queue.schedule.Schedule.Next;
 import io.meridian.engine.queue.schedule.Schedule.Template;
@@ -22,13 +23,13 @@ public final class ScheduleOperations {
     private ScheduleOperations() {}
 
     /** A schedule with its message. */
-    public record Described(Schedule schedule, Template template, boolean isBodyOmitted) {
+    public record ScheduleWithTemplate(Schedule schedule, Template template, boolean isBodyOmitted) {
         public int bodyBytes() {
             return template.spec().body().length();
         }
 
-        Described withoutBody() {
-            return new Described(
+        ScheduleWithTemplate withoutBody() {
+            return new ScheduleWithTemplate(
                     schedule, new Template(template.spec().withBody(Bytes.EMPTY), template.delayMillis()), true);
         }
     }
@@ -48,7 +49,7 @@ public final class ScheduleOperations {
             String group = spec.target().namesGroup() ? spec.target().url() : "";
             if (!group.isEmpty()) {
                 long bytes = Publisher.bytesOfCopies(spec, queue.publisher().groupOf(group));
-                Publisher.requireAtMost("maxFanOutSize", bytes, Publisher.FAN_OUT_BYTES_MAX);
+                QueueError.requireQuota("maxFanOutSize", bytes, Publisher.FAN_OUT_BYTES_MAX);
             }
             if (!spec.queue().isEmpty()) {
                 var _ = queue.fifoQueues().findOrCreate(spec.queue());
@@ -72,16 +73,16 @@ public final class ScheduleOperations {
     }
 
     /** Reads a schedule with its message. */
-    public record GetSchedule(String id) implements QueueOperation.Read<Described> {
+    public record ReadSchedule(String id) implements QueueOperation.Read<ScheduleWithTemplate> {
         @Override
-        public Described run(QueueState queue) {
-            return new Described(
+        public ScheduleWithTemplate run(QueueState queue) {
+            return new ScheduleWithTemplate(
                     new Schedules(queue).require(id), queue.tables().get(Schedules.TEMPLATES, Key.of(id)), false);
         }
     }
 
     /** Reads a schedule without its message. */
-    public record GetScheduleState(String id) implements QueueOperation.Read<Schedule> {
+    public record ReadScheduleState(String id) implements QueueOperation.Read<Schedule> {
         @Override
         public Schedule run(QueueState queue) {
             return new Schedules(queue).require(id);
@@ -89,7 +90,7 @@ public final class ScheduleOperations {
     }
 
     /** See {@link NamePage}. */
-    public record SchedulePage(List<Described> schedules, String next) {}
+    public record SchedulePage(List<ScheduleWithTemplate> schedules, String next) {}
 
     /**
      * Reads the schedules whose ids sort after one.
@@ -100,16 +101,17 @@ public final class ScheduleOperations {
         @Override
         public SchedulePage run(QueueState queue) {
             Tables tables = queue.tables();
-            NamePage<Described> page = NamePage.of(
+            NamePage<ScheduleWithTemplate> page = NamePage.of(
                     tables.ascending(Schedules.STATES, Key.of(after).next(), Key.ROOT.end())
-                            .map(row -> new Described(row.value(), tables.get(Schedules.TEMPLATES, row.key()), false)),
+                            .map(row -> new ScheduleWithTemplate(
+                                    row.value(), tables.get(Schedules.TEMPLATES, row.key()), false)),
                     each -> each.schedule.id(),
                     each -> tables.sizeOf(Schedules.STATES, Key.of(each.schedule.id()))
                             + tables.sizeOf(Schedules.TEMPLATES, Key.of(each.schedule.id()))
                             - each.bodyBytes());
-            List<Described> schedules = new ArrayList<>();
+            List<ScheduleWithTemplate> schedules = new ArrayList<>();
             long bytesLeft = bodyBytesMax;
-            for (Described whole : page.items()) {
+            for (ScheduleWithTemplate whole : page.items()) {
                 schedules.add(whole.bodyBytes() <= bytesLeft ? whole : whole.withoutBody());
                 bytesLeft -= schedules.getLast().bodyBytes();
             }

@@ -4,9 +4,8 @@ package io.meridian.engine.queue.schedule;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.Publisher;
+import io.meridian.engine.queue.Alarm;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.Timers;
 import io.meridian.engine.queue.model.QueueError;
 import java.util.Optional;
 
@@ -24,7 +23,7 @@ public final class Schedules {
     private static final Table<Long> COUNT = Table.of(68, Long.class);
 
     /** The alarm that hands out the held ticks, one each time that it rings. No schedule has its empty name. */
-    static final Timers.Alarm RELEASE = Timers.Alarm.of(Timers.Kind.SCHEDULE, "");
+    static final Alarm RELEASE = Alarm.of(Alarm.Kind.SCHEDULE, "");
 
     private final QueueState queue;
     private final Tables tables;
@@ -49,7 +48,7 @@ public final class Schedules {
 
     /** Stores a schedule whose id is free. Throws if that would exceed the quota. */
     void add(Schedule schedule, Schedule.Template template) {
-        Publisher.requireAtMost("maxSchedules", count(1), queue.limits().schedules());
+        QueueError.requireQuota("maxSchedules", count(1), queue.limits().schedules());
         tables.put(TEMPLATES, Key.of(schedule.id()), template);
         if (!schedule.group().isEmpty()) {
             tables.put(BY_GROUP, Key.of(schedule.group()).then(schedule.id()), schedule.id());
@@ -59,9 +58,9 @@ public final class Schedules {
 
     void update(Schedule before, Schedule after) {
         Key key = Key.of(after.id());
-        queue.timers()
+        queue.alarms()
                 .move(
-                        Timers.Alarm.of(Timers.Kind.SCHEDULE, after.id()),
+                        Alarm.of(Alarm.Kind.SCHEDULE, after.id()),
                         before.next().alarmMillis(),
                         after.next().alarmMillis());
         if (!after.isPaused() && after.next().alarmMillis() == 0) {
@@ -91,7 +90,7 @@ public final class Schedules {
     /** Lets the dispatcher have the ticks that came due while the whole queue was paused. */
     public void releaseHeld() {
         if (tables.first(HELD, Key.ROOT).isPresent()) {
-            queue.timers().move(RELEASE, 0, queue.nowMillis());
+            queue.alarms().move(RELEASE, 0, queue.nowMillis());
         }
     }
 }

@@ -5,10 +5,10 @@ import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.Alarm;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Retention;
 import io.meridian.engine.queue.StoredMessage;
-import io.meridian.engine.queue.Timers;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.WorkflowLink;
@@ -39,7 +39,7 @@ final class Cleanup {
     /** How often a result that waits for memory is offered to its invoker again. */
     private static final long POSTPONED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    private static final Timers.Alarm ALARM = Timers.Alarm.of(Timers.Kind.WORKFLOW_EXPIRY, 0);
+    private static final Alarm ALARM = Alarm.of(Alarm.Kind.WORKFLOW_EXPIRY, 0);
 
     private final QueueState queue;
     private final Tables tables;
@@ -49,7 +49,7 @@ final class Cleanup {
     private long budget = 2L * WorkflowLimits.ROWS_MAX;
 
     /** The size of the retired runs, and the time of the alarm. */
-    record Ledger(long logBytes, long alarmMillis) {}
+    record RunLogTotals(long logBytes, long alarmMillis) {}
 
     /** @param lastMessage the run's messages up to this one have been canceled, or are being delivered */
     record Closing(long run, long lastMessage) {}
@@ -64,26 +64,31 @@ final class Cleanup {
 
     /** Changes the size of the log, and makes sure that the ledger exists. */
     static void count(Tables tables, long moreBytes) {
-        Ledger ledger = tables.find(WorkflowTables.LEDGER, Key.ROOT).orElse(new Ledger(0, 0));
-        tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger.logBytes + moreBytes, ledger.alarmMillis));
+        RunLogTotals logTotals =
+                tables.find(WorkflowTables.LOG_TOTALS, Key.ROOT).orElse(new RunLogTotals(0, 0));
+        tables.put(
+                WorkflowTables.LOG_TOTALS,
+                Key.ROOT,
+                new RunLogTotals(logTotals.logBytes + moreBytes, logTotals.alarmMillis));
     }
 
     /** Sets the alarm for the next work. Without ended runs that takes one lookup. */
     static void setAlarm(QueueState queue) {
         Tables tables = queue.tables();
-        tables.find(WorkflowTables.LEDGER, Key.ROOT).ifPresent(ledger -> {
-            long dueMillis = Retention.alarmMillisOf(new Cleanup(queue).nextWorkMillis(ledger));
-            queue.timers().move(ALARM, ledger.alarmMillis, dueMillis);
+        tables.find(WorkflowTables.LOG_TOTALS, Key.ROOT).ifPresent(logTotals -> {
+            long dueMillis = Retention.alarmMillisOf(new Cleanup(queue).nextWorkMillis(logTotals));
+            queue.alarms().move(ALARM, logTotals.alarmMillis, dueMillis);
             if (dueMillis == 0 && queue.totals().current().deadRuns() == 0) {
-                tables.remove(WorkflowTables.LEDGER, Key.ROOT);
-            } else if (dueMillis != ledger.alarmMillis) {
-                tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger.logBytes, dueMillis));
+                tables.remove(WorkflowTables.LOG_TOTALS, Key.ROOT);
+            } else if (dueMillis != logTotals.alarmMillis) {
+                tables.put(WorkflowTables.LOG_TOTALS, Key.ROOT, new RunLogTotals(logTotals.logBytes, dueMillis));
             }
         });
     }
 
-    private long nextWorkMillis(Ledger ledger) {
-        if (isTooLarge(ledger) || tables.first(WorkflowTables.UNUSED, Key.ROOT).isPresent()) {
+    private long nextWorkMillis(RunLogTotals logTotals) {
+        if (isTooLarge(logTotals)
+                || tables.first(WorkflowTables.UNUSED, Key.ROOT).isPresent()) {
             return Retention.AT_ONCE;
         }
         return Stream.of(
@@ -111,12 +116,12 @@ final class Cleanup {
         queue.tables().put(WorkflowTables.CLOSING, Key.of(millis).then(queue.nextNumber()), closing);
     }
 
-    private boolean isTooLarge(Ledger ledger) {
-        return ledger.logBytes > (queue.isFull() ? 0 : queue.limits().logBytes());
+    private boolean isTooLarge(RunLogTotals logTotals) {
+        return logTotals.logBytes > (queue.isFull() ? 0 : queue.limits().logBytes());
     }
 
     void onAlarm() {
-        tables.put(WorkflowTables.LEDGER, Key.ROOT, new Ledger(ledger().logBytes, 0));
+        tables.put(WorkflowTables.LOG_TOTALS, Key.ROOT, new RunLogTotals(logTotals().logBytes, 0));
         QueueLimits limits = queue.limits();
         // Half of the budget is kept for removals, so that a steady stream of ending runs cannot starve them.
         budget -= WorkflowLimits.ROWS_MAX;
@@ -129,12 +134,13 @@ final class Cleanup {
                 .takeWhile(row -> queue.deadLetters().expiryOf(row.key().firstNumber()) <= queue.nowMillis())
                 .forEach(row -> removeDead(tables.get(WorkflowTables.FAILURES, Key.of(row.value()))));
         withinBudget(WorkflowTables.RETIRED, Key.ROOT)
-                .takeWhile(row -> isTooLarge(ledger()) || row.value().millis + limits.logMillis() <= queue.nowMillis())
+                .takeWhile(
+                        row -> isTooLarge(logTotals()) || row.value().millis + limits.logMillis() <= queue.nowMillis())
                 .forEach(this::purge);
     }
 
-    private Ledger ledger() {
-        return tables.get(WorkflowTables.LEDGER, Key.ROOT);
+    private RunLogTotals logTotals() {
+        return tables.get(WorkflowTables.LOG_TOTALS, Key.ROOT);
     }
 
     private <V> Stream<Tables.Row<V>> withinBudget(Table<V> table, Key prefix) {
@@ -202,7 +208,7 @@ final class Cleanup {
         if (tables.find(WorkflowTables.CLOSING_RUNS, key).isPresent()
                 || tables.first(WorkflowTables.MESSAGES, key).isPresent()
                 || tables.find(WorkflowTables.FAILURES, key)
-                        .filter(failure -> failure.isDeadLetter() || failure.isNotifying())
+                        .filter(failure -> failure.isDeadLetter() || failure.isCallbackInProgress())
                         .isPresent()) {
             return;
         }

@@ -6,6 +6,7 @@ import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import io.meridian.engine.queue.workflow.model.OptionChanges;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.RunView;
@@ -27,7 +28,7 @@ public final class DeadRunOperations {
     }
 
     /** The new runs, and how many of the ids have been handled. */
-    public record Revived(List<RunOperations.Started> runs, int handled) {}
+    public record Retried(List<RunOperations.Started> runs, int handled) {}
 
     /**
      * Replaces a bounded number of dead runs, at least the first, by new ones.
@@ -35,11 +36,11 @@ public final class DeadRunOperations {
      * @param keepsResults true to resume, false to restart
      * @param needsAll whether an unknown id refuses the operation, rather than being skipped
      */
-    public record ReviveRuns(
+    public record RetryRuns(
             List<String> ids, boolean keepsResults, boolean needsAll, OptionChanges changes, long delayMillis)
-            implements QueueOperation.Write<Revived> {
+            implements QueueOperation.Write<Retried> {
         @Override
-        public Revived run(QueueState queue) {
+        public Retried run(QueueState queue) {
             queue.requireMemory();
             Failures failures = new Failures(queue);
             if (needsAll) {
@@ -67,7 +68,7 @@ public final class DeadRunOperations {
                     started.add(new RunOperations.Started(run.id(), run.createdMillis(), false));
                 }
             }
-            return new Revived(started, handled);
+            return new Retried(started, handled);
         }
     }
 
@@ -93,14 +94,15 @@ public final class DeadRunOperations {
         public RunOperations.Started run(QueueState queue) {
             Failures failures = new Failures(queue);
             Failure failure = failures.requireDead(id);
-            if (failure.notice()
-                    .filter(sent -> sent.state() == Failure.State.FAIL || sent.state() == Failure.State.CANCELED)
+            if (failure.callback()
+                    .filter(sent -> sent.state() == FailureCallback.State.FAIL
+                            || sent.state() == FailureCallback.State.CANCELED)
                     .isEmpty()) {
                 throw QueueError.INVALID.because("the failure callback of dead letter " + id + " has not failed");
             }
             queue.requireMemory();
             Run run = new Runs(queue).get(failure.run());
-            failures.sendNotice(run, failure);
+            failures.sendCallback(run, failure);
             return new RunOperations.Started(run.id(), run.createdMillis(), false);
         }
     }
@@ -110,10 +112,10 @@ public final class DeadRunOperations {
         @Override
         public Boolean run(QueueState queue) {
             Failure failure = new Failures(queue).requireDead(id);
-            if (!failure.isNotifying()) {
+            if (!failure.isCallbackInProgress()) {
                 throw QueueError.INVALID.because("the failure callback of dead letter " + id + " is not in progress");
             }
-            String messageId = failure.notice().orElseThrow().messageId();
+            String messageId = failure.callback().orElseThrow().messageId();
             return queue.messages().cancel(queue.messages().find(messageId).orElseThrow());
         }
     }

@@ -5,12 +5,12 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
+import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.FailedAttempt;
@@ -62,7 +62,7 @@ final class Entries {
     /** Appends an entry; throws if the run would become too large. */
     Entry append(Run run, Step step, boolean isPlan, Bytes body, long dueMillis) {
         Entry.Position position = runs.lastEntry(run).position().after(step, isPlan, body);
-        Publisher.requireAtMost("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
+        QueueError.requireQuota("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
         Entry entry = deliver(run, new Entry("", queue.nowMillis(), dueMillis, step, isPlan, position, body), 0);
         save(run, step(run, step.id()).withEntry(entry));
         return entry;
@@ -87,7 +87,7 @@ final class Entries {
     void overflow(Run run, Step step) {
         String error = "the result of step " + step.id() + " makes the run larger than " + WorkflowLimits.LIST_BYTES_MAX
                 + " bytes";
-        recordError(run, step.id(), Answer.ofError(error));
+        recordError(run, step.id(), DestinationResponse.ofError(error));
         new Failures(queue).fail(run, error);
     }
 
@@ -141,9 +141,9 @@ final class Entries {
         tables.put(WorkflowTables.HISTORIES, Key.of(run.history()), new History(history.run(), history.users(), bytes));
     }
 
-    void recordError(Run run, int step, Answer answer) {
+    void recordError(Run run, int step, DestinationResponse response) {
         boolean hasRoom = !queue.isFull() && historyOf(run).stepBytes() < STEP_BYTES_MAX;
-        Answer kept = hasRoom ? answer.excerpt() : answer.withoutContent();
+        DestinationResponse kept = hasRoom ? response.excerpt() : response.withoutContent();
         save(run, step(run, step).plus(new FailedAttempt(run.number(), queue.nowMillis(), kept)));
     }
 

@@ -4,9 +4,9 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
+import io.meridian.engine.queue.model.QueueError;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.Waiter;
@@ -137,6 +137,6 @@ public final class EventOperations {
 
     private static void requireRoom(QueueState queue, Bytes data) {
         WorkflowLimits.requireMemoryToContinue(queue);
-        Publisher.requireAtMost("maxMessageSize", data.length(), queue.limits().messageBytes());
+        QueueError.requireQuota("maxMessageSize", data.length(), queue.limits().messageBytes());
     }
 }

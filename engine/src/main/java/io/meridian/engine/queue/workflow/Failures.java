@@ -4,11 +4,11 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.CallbackMessages;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.Reports;
 import io.meridian.engine.queue.StoredMessage;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
@@ -19,6 +19,7 @@ import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Ending;
 import io.meridian.engine.queue.workflow.model.FailedAttempt;
 import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.WorkflowHeaders;
 import java.util.List;
@@ -49,31 +50,33 @@ final class Failures {
     /** Fails a live run for a reason other than a delivery. */
     void fail(Run run, String error) {
         long now = queue.nowMillis();
-        fail(run, new Message(0, 0, now, now, 0, run.options()), 0, Answer.ofError(error));
+        fail(run, new Message(0, 0, now, now, 0, run.options()), 0, DestinationResponse.ofError(error));
     }
 
     /** Fails a live run because one of its messages has failed. */
-    void fail(Run run, Message message, int retried, Answer last) {
+    void fail(Run run, Message message, int retried, DestinationResponse last) {
         runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
         Message source = message.withSpec(MessageSpec.of(run.options().target(), Bytes.EMPTY));
         Bytes body = last.body().slice(0, Math.min(last.body().length(), RESPONSE_BYTES_MAX));
-        Answer answer = new Answer(last.status(), last.excerpt().headers(), body, last.error());
-        Failure failure = new Failure(run.number(), queue.nowMillis(), source, retried, answer, true, Optional.empty());
+        DestinationResponse response =
+                new DestinationResponse(last.status(), last.excerpt().headers(), body, last.error());
+        Failure failure =
+                new Failure(run.number(), queue.nowMillis(), source, retried, response, true, Optional.empty());
         tables.put(WorkflowTables.DEAD, Key.of(failure.millis()).then(run.number()), run.number());
         queue.totals().addDeadRuns(1);
         save(failure);
-        sendNotice(run, failure);
+        sendCallback(run, failure);
     }
 
-    /** Publishes a message to the run's failure callback, if it has one. Its body is {@link #reportOf}. */
-    void sendNotice(Run run, Failure failure) {
+    /** Publishes a message to the run's failure callback, if it has one. Its body is {@link #callbackBodyOf}. */
+    void sendCallback(Run run, Failure failure) {
         MessageSpec options = run.options();
         Callback given = options.failureCallback().orElse(null);
         if (given == null) {
             return;
         }
         List<Header> headers = Header.merged(Header.without(given.target().headers(), WorkflowHeaders.PROTOCOL), MARKS);
-        MessageSpec spec = Reports.messageFor(
+        MessageSpec spec = CallbackMessages.of(
                         new Callback(given.target().withHeaders(headers), 0), options, Bytes.EMPTY)
                 .withFlowControl(options.flowControl())
                 .withLabels(options.labels())
@@ -81,37 +84,41 @@ final class Failures {
         String messageId = queue.messages()
                 .add(spec, queue.nowMillis() + given.delayMillis(), true)
                 .id();
-        save(failure.with(Optional.of(new Failure.Notice(
-                messageId, given.target().url(), Failure.State.INPROGRESS, Answer.NONE, List.of()))));
+        save(failure.with(Optional.of(new FailureCallback(
+                messageId,
+                given.target().url(),
+                FailureCallback.State.INPROGRESS,
+                DestinationResponse.NONE,
+                List.of()))));
     }
 
-    /** About how long {@link #reportOf} is. */
-    long reportBytesOf(Run run) {
+    /** About how long {@link #callbackBodyOf} is. */
+    long callbackBodyBytesOf(Run run) {
         return runs.entry(run, 0).position().listBytes()
                 + 2L * tables.sizeOf(WorkflowTables.FAILURES, Key.of(run.number()));
     }
 
     /** The report of a run's failure. It has the payload, so it is built when it is sent rather than stored. */
-    Supplier<Bytes> reportOf(Run run) {
+    Supplier<Bytes> callbackBodyOf(Run run) {
         Failure failure = of(run);
         Bytes payload = runs.entry(run, 0).body();
-        return () -> reportOf(run, failure, payload);
+        return () -> callbackBodyOf(run, failure, payload);
     }
 
-    private static Bytes reportOf(Run run, Failure failure, Bytes payload) {
-        Answer answer = failure.answer();
-        if (!answer.error().isEmpty()) {
+    private static Bytes callbackBodyOf(Run run, Failure failure, Bytes payload) {
+        DestinationResponse response = failure.response();
+        if (!response.error().isEmpty()) {
             // The SDK expects the form in which it reports its own errors.
             Bytes json = new JsonWriter()
                     .open('{')
                     .field("error", "Error")
-                    .field("message", answer.error())
+                    .field("message", response.error())
                     .close('}')
                     .toBytes();
-            answer = new Answer(answer.status(), answer.headers(), json, json.toString());
+            response = new DestinationResponse(response.status(), response.headers(), json, json.toString());
         }
         Progress progress = Progress.initial(0).withAttempts(0, failure.retried(), 0);
-        return Reports.begin(new StoredMessage(failure.source(), progress), answer, payload)
+        return CallbackMessages.beginBody(new StoredMessage(failure.source(), progress), response, payload)
                 .field("dlqId", failure.deadLetterId())
                 .field("workflowRunId", run.id())
                 .field("workflowUrl", run.url())
@@ -120,26 +127,30 @@ final class Failures {
                 .toBytes();
     }
 
-    void onNoticeError(Run run, Answer answer) {
+    void onCallbackError(Run run, DestinationResponse response) {
         Failure failure = of(run);
-        Failure.Notice notice = failure.notice().orElseThrow();
-        FailedAttempt error = new FailedAttempt(run.number(), queue.nowMillis(), answer.excerpt());
-        save(failure.with(Optional.of(new Failure.Notice(
-                notice.messageId(), notice.url(), notice.state(), notice.answer(), error.after(notice.errors())))));
+        FailureCallback callback = failure.callback().orElseThrow();
+        FailedAttempt error = new FailedAttempt(run.number(), queue.nowMillis(), response.excerpt());
+        save(failure.with(Optional.of(new FailureCallback(
+                callback.messageId(),
+                callback.url(),
+                callback.state(),
+                callback.response(),
+                error.after(callback.errors())))));
     }
 
     /** Records how the failure callback has ended. A workflow without a failure function counts as having none. */
-    void onNoticeFinished(Run run, Progress.Stage end, Answer last) {
-        Failure.State state =
+    void onCallbackFinished(Run run, Progress.Stage end, DestinationResponse last) {
+        FailureCallback.State state =
                 switch (end) {
-                    case DELIVERED -> Failure.State.SUCCESS;
-                    case FAILED -> Failure.State.FAIL;
-                    default -> Failure.State.CANCELED;
+                    case DELIVERED -> FailureCallback.State.SUCCESS;
+                    case FAILED -> FailureCallback.State.FAIL;
+                    default -> FailureCallback.State.CANCELED;
                 };
         Failure failure = of(run);
-        save(failure.with(failure.notice()
+        save(failure.with(failure.callback()
                 .filter(_ -> Header.find(last.headers(), NO_FAILURE_FUNCTION).isEmpty())
-                .map(sent -> new Failure.Notice(sent.messageId(), sent.url(), state, last.excerpt(), sent.errors()))));
+                .map(sent -> new FailureCallback(sent.messageId(), sent.url(), state, last.excerpt(), sent.errors()))));
     }
 
     /** Finds a run in the dead-letter queue by its {@link Failure#deadLetterId}. */

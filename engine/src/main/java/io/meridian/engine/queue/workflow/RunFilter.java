@@ -3,6 +3,7 @@ package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import io.meridian.engine.queue.workflow.model.Run;
 import io.meridian.engine.queue.workflow.model.RunView;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.List;
  * @param common its dates are those of a run's start or, in the dead-letter queue, of its failure
  * @param createdMillis 0 for any
  * @param states see {@link RunView#state}
- * @param noticeStates of the failure callback
+ * @param callbackStates of the failure callback
  */
 public record RunFilter(
         Filter common,
@@ -21,14 +22,14 @@ public record RunFilter(
         List<String> urlPrefixes,
         long createdMillis,
         List<String> states,
-        List<Failure.State> noticeStates) {
+        List<FailureCallback.State> callbackStates) {
     public static final RunFilter ALL = new RunFilter(Filter.ALL, List.of(), List.of(), 0, List.of(), List.of());
 
     /** Checks all but the dates and the message ids. */
     boolean matches(RunView view) {
         Run run = view.run();
         String status = view.failure()
-                .map(failure -> Integer.toString(failure.answer().status()))
+                .map(failure -> Integer.toString(failure.response().status()))
                 .orElse("");
         return common.matches(run.options())
                 && common.allows(Filter.Field.RESPONSE_STATUS, status)
@@ -36,10 +37,10 @@ public record RunFilter(
                 && (urlPrefixes.isEmpty() || urlPrefixes.stream().anyMatch(run.url()::startsWith))
                 && (createdMillis == 0 || createdMillis == run.createdMillis())
                 && (states.isEmpty() || states.contains(view.state()))
-                && (noticeStates.isEmpty()
+                && (callbackStates.isEmpty()
                         || view.failure()
-                                .flatMap(Failure::notice)
-                                .filter(sent -> noticeStates.contains(sent.state()))
+                                .flatMap(Failure::callback)
+                                .filter(sent -> callbackStates.contains(sent.state()))
                                 .isPresent());
     }
 }

@@ -4,7 +4,6 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.QueueError;
@@ -62,7 +61,7 @@ public final class RunOperations {
             if (!runs.isLive(run) || !runs.hasBeenSent(run)) {
                 return false;
             }
-            Publisher.requireAtMost(
+            QueueError.requireQuota(
                     "maxMessageSize", result.length(), queue.limits().messageBytes());
             if (!WorkflowLimits.hasRoomFor(queue, result)) {
                 throw new CommandException(Errors.OUT_OF_MEMORY);

@@ -9,7 +9,7 @@ import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
-import io.meridian.engine.queue.inspect.Search;
+import io.meridian.engine.queue.inspect.SearchMessages;
 import io.meridian.engine.queue.inspect.SearchResult;
 import io.meridian.engine.queue.model.WorkflowLink;
 import io.meridian.engine.queue.workflow.model.Entry;
@@ -33,7 +33,7 @@ public final class RunQueries {
             implements SearchResult<RunView> {}
 
     /**
-     * Reads the next slice of a list of runs, by the rules of {@link Search}.
+     * Reads the next slice of a list of runs, by the rules of {@link SearchMessages}.
      *
      * @param countsSteps whether the caller goes on to read each run's steps, so that they count towards the bytes
      */

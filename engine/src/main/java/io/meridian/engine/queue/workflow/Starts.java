@@ -4,7 +4,6 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Ids;
@@ -66,7 +65,7 @@ final class Starts {
                     live.map(Run::firstMessageId).orElse(""), given.target().url(), true);
         }
         WorkflowLimits.requireMemoryToContinue(queue);
-        Publisher.requireAtMost(
+        QueueError.requireQuota(
                 "maxMessageSize", given.body().length(), queue.limits().messageBytes());
         Target target = run.options().target();
         List<Header> type = given.target().headers().stream()
@@ -81,7 +80,7 @@ final class Starts {
     /** Starts a child. */
     Run invoke(Run parent, Step step, Start start) {
         int depth = parent.invoker().map(Run.Invoker::depth).orElse(0) + 1;
-        Publisher.requireAtMost("maxInvokeDepth", depth, WorkflowLimits.INVOKE_DEPTH_MAX);
+        QueueError.requireQuota("maxInvokeDepth", depth, WorkflowLimits.INVOKE_DEPTH_MAX);
         if (runs.findLive(start.runId()).isPresent()) {
             throw QueueError.PRECONDITION.because(
                     "cannot invoke workflow run " + start.runId() + ", because a run with that id has not ended");
@@ -96,9 +95,9 @@ final class Starts {
     private Receipt create(Start start, Optional<Run.Invoker> invoker) {
         MessageSpec given = start.publication().spec();
         Entry.Position position = Entry.Position.ofPayload(given.body());
-        Publisher.requireAtMost(
+        QueueError.requireQuota(
                 "maxMessageSize", given.body().length(), queue.limits().messageBytes());
-        Publisher.requireAtMost("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
+        QueueError.requireQuota("maxWorkflowRunSize", position.listBytes(), WorkflowLimits.LIST_BYTES_MAX);
         long number = queue.nextNumber();
         MessageSpec options = given.withBody(Bytes.EMPTY).withCallbacks(Optional.empty(), given.failureCallback());
         MessageSpec first =

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
-import io.meridian.engine.queue.Publisher;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -91,8 +90,8 @@ final class Submissions {
         queue.publisher().checkDailyQuota(WorkflowLimits.DAILY_QUOTA_FACTOR);
         QueueLimits limits = queue.limits();
         MessageSpec spec = submission.publication().spec();
-        Publisher.requireAtMost("maxWorkflowSteps", submission.step().id(), WorkflowLimits.STEPS_MAX);
-        Publisher.requireAtMost("maxMessageSize", spec.body().length(), limits.messageBytes());
+        QueueError.requireQuota("maxWorkflowSteps", submission.step().id(), WorkflowLimits.STEPS_MAX);
+        QueueError.requireQuota("maxMessageSize", spec.body().length(), limits.messageBytes());
         queue.publisher().checkQuotas(spec.target(), dueMillisOf(submission) - queue.nowMillis());
         submission
                 .changes()

@@ -6,8 +6,9 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.Alarm;
+import io.meridian.engine.queue.QueueAlarms;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.Timers;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.queue.workflow.model.Run;
@@ -23,7 +24,7 @@ final class Waits {
     private static final int WEBHOOKS_PER_EVENT_MAX = 16;
 
     /** Releases the overdue waiters, one each time that it rings. No waiter has its number. */
-    private static final Timers.Alarm RELEASE = Timers.Alarm.of(Timers.Kind.WORKFLOW_WAIT, 0);
+    private static final Alarm RELEASE = Alarm.of(Alarm.Kind.WORKFLOW_WAIT, 0);
 
     /** How often a timeout that waits for memory is tried again. */
     private static final long POSTPONED_MILLIS = 10_000;
@@ -57,7 +58,7 @@ final class Waits {
         Waiter waiter = new Waiter(queue.nextNumber(), run.number(), step, wait);
         tables.put(WorkflowTables.WAITERS, Key.of(eventId).then(waiter.number()), waiter);
         tables.put(WorkflowTables.RUN_WAITERS, runKeyOf(waiter), waiter);
-        queue.timers().move(alarmOf(waiter), 0, deadlineMillis);
+        queue.alarms().move(alarmOf(waiter), 0, deadlineMillis);
     }
 
     /**
@@ -82,7 +83,7 @@ final class Waits {
      * In a paused queue a wait stays open, or the restore of an old backup would time it out at once. It also does
      * while there is no memory for its timeout's message, which can be many times as large as the waiter.
      */
-    void onDeadline(Timers.Alarm alarm) {
+    void onDeadline(Alarm alarm) {
         if (alarm.equals(RELEASE)) {
             releaseOverdue();
         } else if (queue.totals().isPaused()) {
@@ -98,7 +99,8 @@ final class Waits {
             entries.reserveMessage(runs.get(waiter.run()), 0);
         } catch (CommandException _) {
             tables.put(WorkflowTables.OVERDUE_WAITERS, Key.of(waiter.number()), waiter);
-            queue.timers().move(RELEASE, queue.nowMillis(), Timers.coarse(queue.nowMillis() + 1, POSTPONED_MILLIS));
+            queue.alarms()
+                    .move(RELEASE, queue.nowMillis(), QueueAlarms.roundUp(queue.nowMillis() + 1, POSTPONED_MILLIS));
             return;
         }
         var _ = wake(waiter, Optional.empty());
@@ -111,19 +113,19 @@ final class Waits {
         }
         tables.first(WorkflowTables.OVERDUE_WAITERS, Key.ROOT).ifPresent(row -> {
             tables.remove(WorkflowTables.OVERDUE_WAITERS, row.key());
-            queue.timers().move(alarmOf(row.value()), 0, row.value().awaited().deadlineMillis());
-            queue.timers().move(RELEASE, 0, queue.nowMillis());
+            queue.alarms().move(alarmOf(row.value()), 0, row.value().awaited().deadlineMillis());
+            queue.alarms().move(RELEASE, 0, queue.nowMillis());
         });
     }
 
-    private Waiter waiterOf(Timers.Alarm alarm) {
+    private Waiter waiterOf(Alarm alarm) {
         return tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number()));
     }
 
     /** Restarts a wait that a clock which was ahead has begun. */
-    void correctDeadline(Timers.Alarm alarm, long alarmMillis) {
+    void correctDeadline(Alarm alarm, long alarmMillis) {
         if (alarm.equals(RELEASE)) {
-            queue.timers().move(RELEASE, alarmMillis, queue.nowMillis());
+            queue.alarms().move(RELEASE, alarmMillis, queue.nowMillis());
             return;
         }
         Waiter waiter = waiterOf(alarm);
@@ -146,7 +148,7 @@ final class Waits {
         tables.remove(WorkflowTables.WAITERS, Key.of(waiter.awaited().eventId()).then(waiter.number()));
         tables.remove(WorkflowTables.RUN_WAITERS, runKeyOf(waiter));
         tables.remove(WorkflowTables.OVERDUE_WAITERS, Key.of(waiter.number()));
-        queue.timers().move(alarmOf(waiter), waiter.awaited().deadlineMillis(), 0);
+        queue.alarms().move(alarmOf(waiter), waiter.awaited().deadlineMillis(), 0);
     }
 
     Optional<Waiter> firstWaiterOf(Run run, String eventId) {
@@ -194,8 +196,8 @@ final class Waits {
         return Key.of(waiter.run()).then(waiter.awaited().eventId()).then(waiter.number());
     }
 
-    private static Timers.Alarm alarmOf(Waiter waiter) {
-        return new Timers.Alarm(
-                Timers.Kind.WORKFLOW_WAIT, waiter.number(), waiter.awaited().eventId());
+    private static Alarm alarmOf(Waiter waiter) {
+        return new Alarm(
+                Alarm.Kind.WORKFLOW_WAIT, waiter.number(), waiter.awaited().eventId());
     }
 }

@@ -5,7 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 
 /** The bounds of workflows. They decide the outcome of writes, so changing one needs a feature level. */
 public final class WorkflowLimits {
@@ -45,6 +45,6 @@ public final class WorkflowLimits {
 
     /** Whether a result may be stored. A small one always may, so that runs can end and free their memory. */
     static boolean hasRoomFor(QueueState queue, Bytes result) {
-        return result.length() <= Answer.EXCERPT_BYTES || !queue.isOverdrawn();
+        return result.length() <= DestinationResponse.EXCERPT_BYTES || !queue.isOverdrawn();
     }
 }

@@ -14,7 +14,7 @@ import io.meridian.engine.queue.workflow.model.Waiter;
 /** The tables of workflows. "Run" and "history" stand for their numbers. */
 final class WorkflowTables {
     /** One row, once a run has ended. */
-    static final Table<Cleanup.Ledger> LEDGER = Table.of(96, Cleanup.Ledger.class);
+    static final Table<Cleanup.RunLogTotals> LOG_TOTALS = Table.of(96, Cleanup.RunLogTotals.class);
 
     /** By run. */
     static final Table<Run> RUNS = Table.of(97, Run.class);

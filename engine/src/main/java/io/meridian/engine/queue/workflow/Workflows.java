@@ -1,65 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
+import io.meridian.engine.queue.Alarm;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.StoredMessage;
-import io.meridian.engine.queue.Timers;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.MessageSpec;
 import java.util.Optional;
 
 /** Connects workflows to the queue's messages and alarms. */
 public final class Workflows implements QueueExtension {
     @Override
-    public void onAlarm(QueueState queue, Timers.Alarm alarm) {
-        if (alarm.kind() == Timers.Kind.WORKFLOW_WAIT) {
+    public void onAlarm(QueueState queue, Alarm alarm) {
+        if (alarm.kind() == Alarm.Kind.WORKFLOW_WAIT) {
             new Waits(queue).onDeadline(alarm);
-        } else if (alarm.kind() == Timers.Kind.WORKFLOW_EXPIRY) {
+        } else if (alarm.kind() == Alarm.Kind.WORKFLOW_EXPIRY) {
             new Cleanup(queue).onAlarm();
         }
     }
 
     @Override
-    public void onClockCorrected(QueueState queue, Timers.Alarm alarm, long alarmMillis) {
-        if (alarm.kind() == Timers.Kind.WORKFLOW_WAIT) {
+    public void onClockCorrected(QueueState queue, Alarm alarm, long alarmMillis) {
+        if (alarm.kind() == Alarm.Kind.WORKFLOW_WAIT) {
             new Waits(queue).correctDeadline(alarm, alarmMillis);
         }
     }
 
     @Override
     public Admission admit(QueueState queue, StoredMessage stored) {
-        return deliveriesOf(queue, stored.spec())
+        return runMessagesOf(queue, stored.spec())
                 .map(run -> run.admit(stored.message()))
                 .orElse(Admission.SEND);
     }
 
     @Override
     public long addedBodyBytes(QueueState queue, StoredMessage stored) {
-        return deliveriesOf(queue, stored.spec())
-                .map(Deliveries::addedBodyBytes)
+        return runMessagesOf(queue, stored.spec())
+                .map(RunMessages::addedBodyBytes)
                 .orElse(0L);
     }
 
     @Override
     public Delivery prepare(QueueState queue, Delivery delivery) {
-        return deliveriesOf(queue, delivery.message().spec())
+        return runMessagesOf(queue, delivery.message().spec())
                 .map(run -> run.prepare(delivery))
                 .orElse(delivery);
     }
 
     @Override
     public Attempt review(QueueState queue, StoredMessage stored, Attempt attempt) {
-        return deliveriesOf(queue, stored.spec())
+        return runMessagesOf(queue, stored.spec())
                 .map(run -> run.review(stored.message(), attempt))
                 .orElse(attempt);
     }
 
     @Override
-    public void onFinished(QueueState queue, StoredMessage stored, Answer last) {
-        deliveriesOf(queue, stored.spec()).ifPresent(run -> run.onFinished(stored, last));
+    public void onFinished(QueueState queue, StoredMessage stored, DestinationResponse last) {
+        runMessagesOf(queue, stored.spec()).ifPresent(run -> run.onFinished(stored, last));
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class Workflows implements QueueExtension {
         Cleanup.setAlarm(queue);
     }
 
-    private static Optional<Deliveries> deliveriesOf(QueueState queue, MessageSpec spec) {
-        return spec.workflow().map(link -> new Deliveries(queue, link));
+    private static Optional<RunMessages> runMessagesOf(QueueState queue, MessageSpec spec) {
+        return spec.workflow().map(link -> new RunMessages(queue, link));
     }
 }

@@ -7,8 +7,8 @@
  * first step that has none, and submits its result as the next entry.
  *
  * <pre>
- * Starts --&gt; Entries --&gt; Deliveries --&gt; the SDK --&gt; Submissions: an entry, a wait, a call or a child
- *                        |              '--&gt; Runs.end --&gt; Cleanup
+ * Starts --&gt; Entries --&gt; RunMessages --&gt; the SDK --&gt; Submissions: an entry, a wait, a call or a child
+ *                        |               '--&gt; Runs.end --&gt; Cleanup
  *                        '--&gt; Failures --&gt; Starts: resume or restart
  * </pre>
  *

@@ -12,11 +12,11 @@ import io.meridian.engine.ordered.Key;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.Sync;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DeadLetter;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress.Stage;
@@ -83,7 +83,7 @@ class MessageLifecycleTest {
         assertThat(queue.claim()).isEmpty();
         queue.redis.pass(1);
         Delivery again = queue.claim().getFirst();
-        var _ = queue.sync(1, 0, new Attempt(old, Attempt.Verdict.FATAL, 0, Answer.NONE));
+        var _ = queue.sync(1, 0, new Attempt(old, Attempt.Outcome.FATAL, 0, DestinationResponse.NONE));
 
         assertThat(again.retried()).isZero();
         assertThat(again.message().id()).isEqualTo(receipt.messageId());

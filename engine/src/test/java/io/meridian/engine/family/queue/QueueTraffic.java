@@ -7,10 +7,10 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.SigningKeyOperations;
 import io.meridian.engine.queue.Sync;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
@@ -81,8 +81,8 @@ public final class QueueTraffic {
         boolean isDelivered = random.nextInt(3) > 0;
         return new Attempt(
                 claim,
-                isDelivered ? Attempt.Verdict.DELIVERED : Attempt.Verdict.RETRYABLE,
+                isDelivered ? Attempt.Outcome.DELIVERED : Attempt.Outcome.RETRYABLE,
                 random.nextInt(2_000),
-                new Answer(isDelivered ? 200 : 500, List.of(), Bytes.of("response"), ""));
+                new DestinationResponse(isDelivered ? 200 : 500, List.of(), Bytes.of("response"), ""));
     }
 }

@@ -7,9 +7,9 @@ import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.Sync;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.Publication;
@@ -82,12 +82,12 @@ public final class TestQueue {
 
     /** Reports a response. A failure is retried after a second. */
     public void respond(Delivery delivery, int status) {
-        respond(delivery, new Answer(status, List.of(), Bytes.EMPTY, ""));
+        respond(delivery, new DestinationResponse(status, List.of(), Bytes.EMPTY, ""));
     }
 
-    public void respond(Delivery delivery, Answer answer) {
-        Attempt.Verdict verdict = answer.status() / 100 == 2 ? Attempt.Verdict.DELIVERED : Attempt.Verdict.RETRYABLE;
-        var _ = sync(HOLDER, 0, new Attempt(delivery.claim(), verdict, 1_000, answer));
+    public void respond(Delivery delivery, DestinationResponse response) {
+        Attempt.Outcome outcome = response.status() / 100 == 2 ? Attempt.Outcome.DELIVERED : Attempt.Outcome.RETRYABLE;
+        var _ = sync(HOLDER, 0, new Attempt(delivery.claim(), outcome, 1_000, response));
     }
 
     public Progress.Stage stageOf(Receipt receipt) {

@@ -13,8 +13,8 @@ import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.queue.Retention;
 import io.meridian.engine.queue.inspect.MessageOperations.ReadMessage;
 import io.meridian.engine.queue.manage.QueueServiceOperations;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Receipt;
@@ -119,7 +119,8 @@ class RetentionTest {
         }
         for (int attempt = 0; attempt < 100; attempt++) {
             Attempt[] failures = queue.claim().stream()
-                    .map(delivery -> new Attempt(delivery.claim(), Attempt.Verdict.RETRYABLE, 0, Answer.NONE))
+                    .map(delivery ->
+                            new Attempt(delivery.claim(), Attempt.Outcome.RETRYABLE, 0, DestinationResponse.NONE))
                     .toArray(Attempt[]::new);
             var _ = queue.sync(TestQueue.HOLDER, 0, failures);
         }
@@ -167,10 +168,10 @@ class RetentionTest {
 
         for (Listing listing : List.of(Listing.MESSAGES, Listing.EVENTS)) {
             Cursor cursor = Cursor.start(listing, false);
-            assertThat(queue.run(new Search(Filter.ALL.between(start, start), cursor, 99, 1 << 20, 9))
+            assertThat(queue.run(new SearchMessages(Filter.ALL.between(start, start), cursor, 99, 1 << 20, 9))
                             .matches())
                     .hasSize(1);
-            assertThat(queue.run(new Search(Filter.ALL.between(1, start - 1), cursor, 99, 1 << 20, 9))
+            assertThat(queue.run(new SearchMessages(Filter.ALL.between(1, start - 1), cursor, 99, 1 << 20, 9))
                             .matches())
                     .hasSize(10);
         }

@@ -33,7 +33,7 @@ class SearchTest {
 
     private Slice read(Filter filter, Cursor cursor, int count) {
         reads++;
-        return queue.run(new Search(filter, cursor, count, Long.MAX_VALUE, Integer.MAX_VALUE));
+        return queue.run(new SearchMessages(filter, cursor, count, Long.MAX_VALUE, Integer.MAX_VALUE));
     }
 
     private List<Match> readAll(Filter filter, Cursor start, int count) {
@@ -184,12 +184,12 @@ class SearchTest {
             queue.publish(spec("x".repeat(1_000)));
         }
         Cursor start = Cursor.start(Listing.MESSAGES, true);
-        Slice whole = queue.run(new Search(Filter.ALL, start, 10, 1_500, Integer.MAX_VALUE));
+        Slice whole = queue.run(new SearchMessages(Filter.ALL, start, 10, 1_500, Integer.MAX_VALUE));
 
         assertThat(whole.matches()).hasSize(2);
         assertThat(whole.isFull()).isTrue();
-        assertThat(bodiesOf(
-                        queue.run(new Search(Filter.ALL, start, 10, 1_500, 2)).matches()))
+        assertThat(bodiesOf(queue.run(new SearchMessages(Filter.ALL, start, 10, 1_500, 2))
+                        .matches()))
                 .containsExactly("xx", "xx", "xx");
     }
 

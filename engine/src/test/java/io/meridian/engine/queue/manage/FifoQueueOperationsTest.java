@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.manage.FifoQueueOperations.DeleteFifoQueue;
-import io.meridian.engine.queue.manage.FifoQueueOperations.GetFifoQueue;
 import io.meridian.engine.queue.manage.FifoQueueOperations.PutFifoQueue;
+import io.meridian.engine.queue.manage.FifoQueueOperations.ReadFifoQueue;
 import io.meridian.engine.queue.manage.FifoQueueOperations.SetFifoQueuePaused;
 import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.FifoQueue;
@@ -75,7 +75,7 @@ class FifoQueueOperationsTest {
         queue.respond(active.get(1), 500);
         enqueue("c");
         assertThat(queue.claim()).isEmpty();
-        assertThat(queue.run(new GetFifoQueue("q")).lag()).isEqualTo(3);
+        assertThat(queue.run(new ReadFifoQueue("q")).lag()).isEqualTo(3);
 
         queue.run(new SetFifoQueuePaused("q", false));
         assertThat(bodies(queue.claim())).containsExactly("a");
@@ -90,12 +90,12 @@ class FifoQueueOperationsTest {
         Delivery inFlight = queue.claim().getFirst();
         assertThat(queue.run(new DeleteFifoQueue("q"))).isTrue();
         assertThat(queue.stageOf(old.getLast())).isEqualTo(Stage.QUEUED);
-        assertThatThrownBy(() -> queue.run(new GetFifoQueue("q"))).hasMessage("NOTFOUND queue q not found");
+        assertThatThrownBy(() -> queue.run(new ReadFifoQueue("q"))).hasMessage("NOTFOUND queue q not found");
 
         List.of("a", "b").forEach(this::enqueue);
         queue.respond(inFlight, 500);
         assertThat(queue.stageOf(old.getLast())).isEqualTo(Stage.QUEUED);
-        assertThat(queue.run(new GetFifoQueue("q")).lag()).isEqualTo(2);
+        assertThat(queue.run(new ReadFifoQueue("q")).lag()).isEqualTo(2);
         assertThat(drainOneByOne()).containsExactly("a", "b");
         assertThat(old).allMatch(receipt -> queue.stageOf(receipt) == Stage.CANCELED);
         assertThat(queue.state().totals().current().unfinished()).isZero();
@@ -110,7 +110,7 @@ class FifoQueueOperationsTest {
         List.of("a", "b").forEach(this::enqueue);
         queue.respond(report, 200);
 
-        assertThat(queue.run(new GetFifoQueue("q")).lag()).isEqualTo(2);
+        assertThat(queue.run(new ReadFifoQueue("q")).lag()).isEqualTo(2);
         assertThat(drainOneByOne()).containsExactly("a", "b");
     }
 
@@ -165,7 +165,7 @@ class FifoQueueOperationsTest {
             queue.redis.pass(1_000);
             claimAndCheck(current, inFlight);
         }
-        FifoQueue fifo = queue.run(new GetFifoQueue("q"));
+        FifoQueue fifo = queue.run(new ReadFifoQueue("q"));
         assertThat(List.of(
                         fifo.lag(),
                         (long) fifo.admitted(),
@@ -178,7 +178,7 @@ class FifoQueueOperationsTest {
         List<Delivery> claimed = queue.claim();
         inFlight.addAll(claimed);
         current.removeIf(receipt -> queue.stageOf(receipt).isFinal());
-        int capacity = queue.run(new GetFifoQueue("q")).capacity();
+        int capacity = queue.run(new ReadFifoQueue("q")).capacity();
         for (Delivery delivery : claimed) {
             if (!delivery.message().spec().queue().isEmpty()) {
                 assertThat(current.stream().limit(capacity).map(Receipt::messageId))

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.manage.FlowControlOperations.FlowControlPage;
-import io.meridian.engine.queue.manage.FlowControlOperations.GetFlowControl;
 import io.meridian.engine.queue.manage.FlowControlOperations.ListFlowControls;
 import io.meridian.engine.queue.manage.FlowControlOperations.PinFlowControl;
+import io.meridian.engine.queue.manage.FlowControlOperations.ReadFlowControl;
 import io.meridian.engine.queue.manage.FlowControlOperations.ResetFlowControlRate;
 import io.meridian.engine.queue.manage.FlowControlOperations.SetFlowControlPaused;
 import io.meridian.engine.queue.manage.FlowControlOperations.UnpinFlowControl;
@@ -34,7 +34,7 @@ class FlowControlOperationsTest {
         queue.run(new SetFlowControlPaused("key", true));
         queue.redis.pass(TimeUnit.DAYS.toMillis(3));
         assertThat(queue.claim()).isEmpty();
-        assertThat(queue.run(new GetFlowControl("key")).waiting()).isOne();
+        assertThat(queue.run(new ReadFlowControl("key")).waiting()).isOne();
 
         queue.run(new SetFlowControlPaused("key", false));
         assertThat(bodies(queue.claim())).containsExactly("a");
@@ -64,9 +64,9 @@ class FlowControlOperationsTest {
 
         queue.redis.pass(59_999);
         assertThat(queue.claim()).isEmpty();
-        assertThat(queue.run(new GetFlowControl("key")).window().count()).isOne();
+        assertThat(queue.run(new ReadFlowControl("key")).window().count()).isOne();
         queue.redis.pass(1);
-        assertThat(queue.run(new GetFlowControl("key")).window().count()).isZero();
+        assertThat(queue.run(new ReadFlowControl("key")).window().count()).isZero();
         assertThat(bodies(queue.claim())).containsExactly("c");
     }
 

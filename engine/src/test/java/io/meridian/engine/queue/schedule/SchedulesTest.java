@@ -25,13 +25,13 @@ import io.meridian.engine.queue.schedule.Schedule.Outcome;
 import io.meridian.engine.queue.schedule.Schedule.State;
 import io.meridian.engine.queue.schedule.Schedule.Template;
 import io.meridian.engine.queue.schedule.ScheduleOperations.DeleteSchedule;
-import io.meridian.engine.queue.schedule.ScheduleOperations.Described;
-import io.meridian.engine.queue.schedule.ScheduleOperations.GetScheduleState;
 import io.meridian.engine.queue.schedule.ScheduleOperations.ListSchedules;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PauseSchedule;
 import io.meridian.engine.queue.schedule.ScheduleOperations.PutSchedule;
+import io.meridian.engine.queue.schedule.ScheduleOperations.ReadScheduleState;
 import io.meridian.engine.queue.schedule.ScheduleOperations.ResumeSchedule;
 import io.meridian.engine.queue.schedule.ScheduleOperations.SchedulePage;
+import io.meridian.engine.queue.schedule.ScheduleOperations.ScheduleWithTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -62,7 +62,7 @@ class SchedulesTest {
     }
 
     private Schedule get(String id) {
-        return queue.run(new GetScheduleState(id));
+        return queue.run(new ReadScheduleState(id));
     }
 
     /** What a dispatcher would send for the ticks that are due now. */
@@ -335,8 +335,10 @@ class SchedulesTest {
         put("c", spec("small"));
 
         SchedulePage page = queue.run(new ListSchedules("", (2 << 20) - 1));
-        assertThat(page.schedules()).extracting(Described::bodyBytes).containsExactly(1 << 20, 0, 5);
-        assertThat(page.schedules()).extracting(Described::isBodyOmitted).containsExactly(false, true, false);
+        assertThat(page.schedules()).extracting(ScheduleWithTemplate::bodyBytes).containsExactly(1 << 20, 0, 5);
+        assertThat(page.schedules())
+                .extracting(ScheduleWithTemplate::isBodyOmitted)
+                .containsExactly(false, true, false);
         assertThat(page.next()).isEmpty();
     }
 

@@ -13,6 +13,7 @@ import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
 import io.meridian.engine.queue.workflow.model.Failure;
+import io.meridian.engine.queue.workflow.model.FailureCallback;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,18 +34,18 @@ class DeadRunsTest {
         Callback callback = new Callback(Target.of("https://example.com/failed").withRetries(0, ""), 0);
         failInSecondStep("a", options("payload").withCallbacks(Optional.empty(), Optional.of(callback)));
         String id = runs.deadLetterOf("a");
-        Delivery notice = runs.next();
-        assertThat(notice.body().get().toString())
+        Delivery firstCallback = runs.next();
+        assertThat(firstCallback.body().get().toString())
                 .contains("\"status\":500", "\"sourceBody\":\"cGF5bG9hZA==\"", "\"workflowRunId\":\"a\"", id);
         assertThatThrownBy(() -> queue.run(new DeadRunOperations.RetryFailureCallback(id)))
                 .hasMessageStartingWith("INVALID");
 
-        queue.respond(notice, 500);
+        queue.respond(firstCallback, 500);
         var _ = queue.run(new DeadRunOperations.RetryFailureCallback(id));
         queue.respond(runs.next(), 200);
 
-        assertThat(runs.view("a").failure().flatMap(Failure::notice).map(Failure.Notice::state))
-                .contains(Failure.State.SUCCESS);
+        assertThat(runs.view("a").failure().flatMap(Failure::callback).map(FailureCallback::state))
+                .contains(FailureCallback.State.SUCCESS);
         assertThat(queue.state().totals().current().deadLetters())
                 .as("of messages")
                 .isZero();
@@ -54,8 +55,8 @@ class DeadRunsTest {
     @Test
     void resumeKeepsTheResultsAndRestartOnlyThePayload() {
         failInSecondStep("a", options("payload"));
-        String resumed = runs.revive("a", true);
-        assertThatThrownBy(() -> runs.revive("a", true)).hasMessageStartingWith("NOTFOUND");
+        String resumed = runs.retry("a", true);
+        assertThatThrownBy(() -> runs.retry("a", true)).hasMessageStartingWith("NOTFOUND");
         Delivery again = runs.next();
         assertThat(listOf(again)).containsExactly("payload", "one");
         assertThat(again.body().get().toString()).contains(again.message().id());
@@ -65,7 +66,7 @@ class DeadRunsTest {
         queue.respond(runs.next(), 500);
         assertThat(runs.view("a").entries()).isEqualTo(2);
 
-        String restarted = runs.revive(resumed, false);
+        String restarted = runs.retry(resumed, false);
 
         Delivery fresh = runs.next();
         assertThat(listOf(fresh)).containsExactly("payload");
@@ -86,7 +87,7 @@ class DeadRunsTest {
         runs.succeed(plans.get(1));
         queue.respond(plans.get(2), 500);
 
-        String resumed = runs.revive("a", true);
+        String resumed = runs.retry("a", true);
 
         assertThat(runs.drain().stream().map(delivery -> listOf(delivery).getLast()))
                 .containsExactly("plan1", "plan3");
@@ -97,7 +98,7 @@ class DeadRunsTest {
     void logLimitRemovesFinishedRunsButNeitherDeadOnesNorASharedHistory() {
         failInSecondStep("dead", options("payload"));
         failInSecondStep("resumed", options("payload"));
-        var _ = runs.revive("resumed", true);
+        var _ = runs.retry("resumed", true);
         QueueLimits all = QueueLimits.INITIAL;
         queue.limits = new QueueLimits(
                 all.messageBytes(),

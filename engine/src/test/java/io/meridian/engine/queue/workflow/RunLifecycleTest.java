@@ -14,9 +14,9 @@ import io.meridian.engine.queue.inspect.Cursor;
 import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.MessageOperations;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Progress;
@@ -98,14 +98,14 @@ class RunLifecycleTest {
         queue.redis.nowIs(queue.nextAlarm());
         runs.succeed(runs.next());
 
-        assertThat(runs.view("a").failure().orElseThrow().answer().error()).contains("neither submitted");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("neither submitted");
     }
 
     @Test
     void destinationThatIsNoWorkflowFailsTheRunAtOnce() {
         queue.respond(runs.begin("a", withRetries(3)), 200);
 
-        assertThat(runs.view("a").failure().orElseThrow().answer().error()).startsWith("detected a non-workflow");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).startsWith("detected a non-workflow");
     }
 
     @Test
@@ -129,7 +129,7 @@ class RunLifecycleTest {
             queue.redis.pass(Sync.LEASE_MILLIS);
         }
 
-        assertThat(runs.view("a").failure().orElseThrow().answer().error()).contains("interrupted");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("interrupted");
     }
 
     @Test
@@ -159,7 +159,9 @@ class RunLifecycleTest {
         assertThat(call.ownHeaders()).isEmpty();
 
         var _ = queue.sync(
-                TestQueue.HOLDER, 0, new Attempt(call.claim(), Attempt.Verdict.FATAL, 0, Answer.ofError("refused")));
+                TestQueue.HOLDER,
+                0,
+                new Attempt(call.claim(), Attempt.Outcome.FATAL, 0, DestinationResponse.ofError("refused")));
         Delivery report = runs.next();
 
         assertThat(report.body().get().toString()).contains("\"status\":0", "\"retried\":0,\"maxRetries\":0");

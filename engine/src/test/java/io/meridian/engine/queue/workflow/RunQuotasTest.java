@@ -10,7 +10,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Target;
@@ -82,11 +82,11 @@ class RunQuotasTest {
         Delivery call = runs.next();
         overdraw();
 
-        queue.respond(call, new Answer(200, List.of(), Bytes.of(LARGE), ""));
+        queue.respond(call, new DestinationResponse(200, List.of(), Bytes.of(LARGE), ""));
 
         freeMemory();
         String report = runs.next().body().get().toString();
-        assertThat(report.length()).isLessThan(Answer.EXCERPT_BYTES);
+        assertThat(report.length()).isLessThan(DestinationResponse.EXCERPT_BYTES);
         assertThat(report).contains("\"status\":0");
     }
 
@@ -141,7 +141,7 @@ class RunQuotasTest {
         queue.respond(planWithLongUrl("a").getFirst(), 500);
         queue.redis.precedeWrites(new Section.Budget(1_000));
 
-        assertThatThrownBy(() -> runs.revive("a", true)).hasMessageStartingWith("OOM");
+        assertThatThrownBy(() -> runs.retry("a", true)).hasMessageStartingWith("OOM");
     }
 
     @Test

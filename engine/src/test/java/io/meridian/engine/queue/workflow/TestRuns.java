@@ -8,8 +8,8 @@ import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.family.queue.WorkflowBatches;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Publication;
@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
 /** Plays the SDK against a {@link TestQueue}. */
 final class TestRuns {
     static final String URL = "https://example.com/workflow";
-    static final Answer FROM_SDK = new Answer(200, List.of(new Header(WorkflowHeaders.PROTOCOL, "1")), Bytes.EMPTY, "");
+    static final DestinationResponse FROM_SDK =
+            new DestinationResponse(200, List.of(new Header(WorkflowHeaders.PROTOCOL, "1")), Bytes.EMPTY, "");
 
     final TestQueue queue = new TestQueue();
 
@@ -144,8 +145,8 @@ final class TestRuns {
     }
 
     /** Resumes or restarts a dead run, and returns the new run's id. */
-    String revive(String id, boolean keepsResults) {
-        return queue.run(new DeadRunOperations.ReviveRuns(
+    String retry(String id, boolean keepsResults) {
+        return queue.run(new DeadRunOperations.RetryRuns(
                         List.of(deadLetterOf(id)), keepsResults, true, OptionChanges.NONE, 0))
                 .runs()
                 .getFirst()

@@ -115,7 +115,7 @@ class WaitsAndChildrenTest {
         assertThat(queue.run(new EventOperations.CallWebhook("a", "hook", Bytes.EMPTY)))
                 .isFalse();
 
-        String resumed = runs.revive("a", true);
+        String resumed = runs.retry("a", true);
 
         assertThat(queue.run(new EventOperations.CallWebhook("a", "guess", Bytes.EMPTY)))
                 .isFalse();
@@ -137,7 +137,7 @@ class WaitsAndChildrenTest {
             var _ = queue.run(new EventOperations.NotifyRun("a", "event", large));
         }
 
-        assertThat(runs.view("a").failure().orElseThrow().answer().error()).contains("step 2 makes the run larger");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("step 2 makes the run larger");
     }
 
     private Delivery beginInvoking(String id, String childId) {
@@ -205,7 +205,7 @@ class WaitsAndChildrenTest {
         queue.respond(plans.get(1), 500);
         assertThat(listOf(runs.next())).containsExactly("child");
 
-        var _ = runs.revive("parent", true);
+        var _ = runs.retry("parent", true);
 
         assertThat(listOf(runs.next()).getLast()).isEqualTo("plan2");
         runs.finish("child", "42");

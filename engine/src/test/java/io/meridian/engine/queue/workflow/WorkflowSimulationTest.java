@@ -101,7 +101,7 @@ class WorkflowSimulationTest {
             List<String> dead = search(Listing.DEAD_RUNS).stream()
                     .map(view -> view.failure().orElseThrow().deadLetterId())
                     .toList();
-            var _ = queue.run(new DeadRunOperations.ReviveRuns(dead, dice != 17, true, OptionChanges.NONE, 0));
+            var _ = queue.run(new DeadRunOperations.RetryRuns(dead, dice != 17, true, OptionChanges.NONE, 0));
         }
     }
 
@@ -119,8 +119,8 @@ class WorkflowSimulationTest {
         if (dice >= 10) {
             execute(delivery);
         }
-        Attempt.Verdict verdict = dice >= 3 && dice < 20 ? Attempt.Verdict.RETRYABLE : Attempt.Verdict.DELIVERED;
-        var _ = queue.sync(holder, 0, new Attempt(delivery.claim(), verdict, 200, TestRuns.FROM_SDK));
+        Attempt.Outcome outcome = dice >= 3 && dice < 20 ? Attempt.Outcome.RETRYABLE : Attempt.Outcome.DELIVERED;
+        var _ = queue.sync(holder, 0, new Attempt(delivery.claim(), outcome, 200, TestRuns.FROM_SDK));
     }
 
     /** Does what the SDK would. */

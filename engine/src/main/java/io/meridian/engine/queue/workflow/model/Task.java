@@ -2,7 +2,7 @@
 package io.meridian.engine.queue.workflow.model;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.model.Answer;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record Task(
     public static Task ofCall(Run run, Step step, Message call) {
         Bytes body = call.spec().body();
         MessageSpec excerpt = MessageSpec.of(
-                        call.spec().target(), body.slice(0, Math.min(body.length(), Answer.EXCERPT_BYTES)))
+                        call.spec().target(), body.slice(0, Math.min(body.length(), DestinationResponse.EXCERPT_BYTES)))
                 .withRedacted(call.spec().redacted());
         return new Task(
                 run.number(),

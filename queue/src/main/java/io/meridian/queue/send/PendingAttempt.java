@@ -5,7 +5,7 @@ import io.meridian.engine.queue.model.Attempt;
 import java.util.concurrent.CompletableFuture;
 
 /** A delivery that has been handed to the {@link Sender}. */
-public interface Sending {
+public interface PendingAttempt {
     /** Always completes normally, usually on an event loop: callbacks must not block. */
     CompletableFuture<Attempt> attempt();
 

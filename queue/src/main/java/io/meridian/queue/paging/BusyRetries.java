@@ -11,14 +11,14 @@ import java.time.Duration;
  * Runs the operations of a request that may need thousands. Such a request can use up its database's rate limit or time
  * budget by itself, and would do so again if the client repeated it, so all steps but the first wait while it is busy.
  */
-public final class Steps {
+public final class BusyRetries {
     private static final Duration PAUSE = Duration.ofMillis(250);
     private static final int PAUSES_PER_STEP_MAX = 40;
 
     private final QueueCall call;
     private boolean hasBegun;
 
-    public Steps(QueueCall call) {
+    public BusyRetries(QueueCall call) {
         this.call = call;
     }
 

@@ -4,14 +4,14 @@ package io.meridian.engine.queue.workflow;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.queue.CallbackMessages;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.QueueExtension;
 import io.meridian.engine.queue.QueueState;
-import io.meridian.engine.queue.Reports;
 import io.meridian.engine.queue.StoredMessage;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.Message;
 import io.meridian.engine.queue.model.MessageSpec;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Follows the messages of one run: decides whether to send them and with what, and reacts to their results. */
-final class Deliveries {
+final class RunMessages {
     /** Long enough for a step that is still on its way, as from a host that answers before its function has run. */
     private static final long NO_STEP_RETRY_MILLIS = 10_000;
 
@@ -43,7 +43,7 @@ final class Deliveries {
     private final Run run;
 
     /** A run is not removed before all its messages have finished. */
-    Deliveries(QueueState queue, WorkflowLink link) {
+    RunMessages(QueueState queue, WorkflowLink link) {
         this.queue = queue;
         this.runs = new Runs(queue);
         this.entries = new Entries(queue);
@@ -93,7 +93,7 @@ final class Deliveries {
     long addedBodyBytes() {
         return switch (link.role()) {
             case ENTRY -> isLazy() ? 0 : listBytes();
-            case FAILURE_CALLBACK -> new Failures(queue).reportBytesOf(run);
+            case FAILURE_CALLBACK -> new Failures(queue).callbackBodyBytesOf(run);
             case CALL, CALL_RESULT -> 0;
         };
     }
@@ -111,7 +111,7 @@ final class Deliveries {
         Supplier<Bytes> body =
                 switch (link.role()) {
                     case ENTRY -> isLazy() ? plain.body() : list();
-                    case FAILURE_CALLBACK -> new Failures(queue).reportOf(run);
+                    case FAILURE_CALLBACK -> new Failures(queue).callbackBodyOf(run);
                     case CALL, CALL_RESULT -> plain.body();
                 };
         return new Delivery(
@@ -166,56 +166,59 @@ final class Deliveries {
     /** Success without a next step would leave the run hanging, so it counts as a failure. */
     Attempt review(Message message, Attempt reported) {
         Attempt attempt = link.role() == WorkflowLink.Role.CALL ? withinMemory(reported) : reported;
-        boolean isDelivered = attempt.verdict() == Attempt.Verdict.DELIVERED;
+        boolean isDelivered = attempt.outcome() == Attempt.Outcome.DELIVERED;
         if (link.role() == WorkflowLink.Role.FAILURE_CALLBACK) {
             if (!isDelivered) {
-                new Failures(queue).onNoticeError(run, attempt.answer());
+                new Failures(queue).onCallbackError(run, attempt.response());
             }
             return attempt;
         }
         int step = stepAwaiting(message);
         if (step == 0) {
             // An obsolete message is dropped when it is next due.
-            return isObsolete(message) ? new Attempt(attempt.claim(), attempt.verdict(), 0, attempt.answer()) : attempt;
+            return isObsolete(message)
+                    ? new Attempt(attempt.claim(), attempt.outcome(), 0, attempt.response())
+                    : attempt;
         }
         if (isDelivered && link.role() == WorkflowLink.Role.CALL) {
             return attempt;
         }
         Attempt failed = isDelivered ? withoutStep(attempt) : attempt;
-        entries.recordError(run, step, failed.answer());
+        entries.recordError(run, step, failed.response());
         return failed;
     }
 
     /** Nothing can refuse an attempt, and the responses to all calls in flight could take gigabytes. */
     private Attempt withinMemory(Attempt call) {
-        if (WorkflowLimits.hasRoomFor(queue, call.answer().body())) {
+        if (WorkflowLimits.hasRoomFor(queue, call.response().body())) {
             return call;
         }
         return new Attempt(
                 call.claim(),
-                call.verdict() == Attempt.Verdict.FATAL ? Attempt.Verdict.FATAL : Attempt.Verdict.RETRYABLE,
+                call.outcome() == Attempt.Outcome.FATAL ? Attempt.Outcome.FATAL : Attempt.Outcome.RETRYABLE,
                 call.retryDelayMillis(),
-                Answer.ofError(
-                        "the response with status " + call.answer().status() + " was discarded: the database is full"));
+                DestinationResponse.ofError("the response with status "
+                        + call.response().status() + " was discarded: the database is full"));
     }
 
     private Attempt withoutStep(Attempt attempt) {
-        Answer answer = attempt.answer();
+        DestinationResponse response = attempt.response();
         boolean isForeign = link.entry() == 0
-                && Header.find(answer.headers(), WorkflowHeaders.PROTOCOL).isEmpty();
+                && Header.find(response.headers(), WorkflowHeaders.PROTOCOL).isEmpty();
         return new Attempt(
                 attempt.claim(),
-                isForeign ? Attempt.Verdict.FATAL : Attempt.Verdict.RETRYABLE,
+                isForeign ? Attempt.Outcome.FATAL : Attempt.Outcome.RETRYABLE,
                 NO_STEP_RETRY_MILLIS,
-                new Answer(answer.status(), answer.headers(), answer.body(), isForeign ? NOT_A_WORKFLOW : NO_STEP));
+                new DestinationResponse(
+                        response.status(), response.headers(), response.body(), isForeign ? NOT_A_WORKFLOW : NO_STEP));
     }
 
-    void onFinished(StoredMessage stored, Answer last) {
+    void onFinished(StoredMessage stored, DestinationResponse last) {
         Message message = stored.message();
         Progress progress = stored.progress();
         queue.tables().remove(WorkflowTables.MESSAGES, Key.of(run.number()).then(message.number()));
         if (link.role() == WorkflowLink.Role.FAILURE_CALLBACK) {
-            new Failures(queue).onNoticeFinished(run, progress.stage(), last);
+            new Failures(queue).onCallbackFinished(run, progress.stage(), last);
         }
         if (!runs.isLive(run)) {
             new Cleanup(queue).retireIfUnused(run);
@@ -231,18 +234,18 @@ final class Deliveries {
     }
 
     /** Sends the response to a call to the workflow, whose SDK submits it as the step's result. */
-    private void reportCall(StoredMessage call, Answer last) {
+    private void reportCall(StoredMessage call, DestinationResponse last) {
         // The SDK ignores a failure with retries left, so a call that has stopped early must report that it has none.
         MessageSpec exhausted = call.spec()
                 .withTarget(call.spec().target().withRetries(call.progress().retried(), ""));
         Message source = call.message().withSpec(exhausted);
-        Bytes report = Reports.begin(new StoredMessage(source, call.progress()), last, Bytes.EMPTY)
+        Bytes callbackBody = CallbackMessages.beginBody(new StoredMessage(source, call.progress()), last, Bytes.EMPTY)
                 .close('}')
                 .toBytes();
         List<Header> headers =
                 Header.merged(call.spec().callback().orElseThrow().target().headers(), JSON);
         Callback callback = new Callback(run.options().target().withHeaders(headers), 0);
-        MessageSpec spec = Reports.messageFor(callback, call.spec(), report)
+        MessageSpec spec = CallbackMessages.of(callback, call.spec(), callbackBody)
                 .withFlowControl(run.options().flowControl())
                 .withLabels(run.options().labels());
         var _ = runs.publish(run, WorkflowLink.Role.CALL_RESULT, link.entry(), spec, queue.nowMillis());

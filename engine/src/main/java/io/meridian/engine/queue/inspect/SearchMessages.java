@@ -12,7 +12,7 @@ import io.meridian.engine.queue.QueueState;
  * @param bytesMax it takes no further match once it has this many bytes
  * @param bodyBytesMax longer bodies are shortened
  */
-public record Search(Filter filter, Cursor cursor, int count, long bytesMax, int bodyBytesMax)
+public record SearchMessages(Filter filter, Cursor cursor, int count, long bytesMax, int bodyBytesMax)
         implements QueueOperation.Read<Slice> {
     @Override
     public Slice run(QueueState queue) {

@@ -12,22 +12,22 @@ import java.util.List;
  * @param error why there was none, or why it counts as a failure regardless of its status
  * @param isBodyCut whether the body is only the start of the response's
  */
-public record Answer(int status, List<Header> headers, Bytes body, String error, boolean isBodyCut) {
+public record DestinationResponse(int status, List<Header> headers, Bytes body, String error, boolean isBodyCut) {
     /** How much of the body, and of the headers, the log and a dead letter keep. */
     public static final int EXCERPT_BYTES = 2 << 10;
 
-    public static final Answer NONE = ofError("");
+    public static final DestinationResponse NONE = ofError("");
 
     /** An answer with its whole body. */
-    public Answer(int status, List<Header> headers, Bytes body, String error) {
+    public DestinationResponse(int status, List<Header> headers, Bytes body, String error) {
         this(status, headers, body, error, false);
     }
 
-    public static Answer ofError(String error) {
-        return new Answer(0, List.of(), Bytes.EMPTY, error);
+    public static DestinationResponse ofError(String error) {
+        return new DestinationResponse(0, List.of(), Bytes.EMPTY, error);
     }
 
-    public Answer excerpt() {
+    public DestinationResponse excerpt() {
         List<Header> kept = new ArrayList<>();
         long bytes = 0;
         for (Header header : headers) {
@@ -37,7 +37,7 @@ public record Answer(int status, List<Header> headers, Bytes body, String error,
                 kept.add(header);
             }
         }
-        return new Answer(
+        return new DestinationResponse(
                 status,
                 kept,
                 body.slice(0, Math.min(body.length(), EXCERPT_BYTES)),
@@ -45,7 +45,7 @@ public record Answer(int status, List<Header> headers, Bytes body, String error,
                 isBodyCut || body.length() > EXCERPT_BYTES);
     }
 
-    public Answer withoutContent() {
-        return new Answer(status, List.of(), Bytes.EMPTY, error);
+    public DestinationResponse withoutContent() {
+        return new DestinationResponse(status, List.of(), Bytes.EMPTY, error);
     }
 }

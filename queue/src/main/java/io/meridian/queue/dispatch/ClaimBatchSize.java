@@ -7,7 +7,7 @@ import io.meridian.engine.queue.Sync;
  * How much one database's next {@link Sync} may claim. The capacity is reserved beforehand, so that every claim can be
  * sent at once. A database asks for little until it has shown that it needs more, because many may be due together.
  */
-final class Demand {
+final class ClaimBatchSize {
     private static final int REQUESTS_MIN = 16;
     private static final int REQUESTS_MAX = 256;
     private static final long BYTES_MIN = 64 << 10;
@@ -26,7 +26,7 @@ final class Demand {
         static final Grant NONE = new Grant(0, 0);
     }
 
-    Demand(Capacity.Share share) {
+    ClaimBatchSize(Capacity.Share share) {
         this.share = share;
     }
 
@@ -35,7 +35,7 @@ final class Demand {
     }
 
     /** Whether there is capacity for the next message. */
-    boolean canBeMet() {
+    boolean hasCapacity() {
         return hasRequest() && share.freeBytes(neededBytes) >= neededBytes;
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
 import io.meridian.engine.queue.model.Target;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpResponse;
@@ -19,27 +19,27 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class VerdictsTest {
+final class AttemptsTest {
     private static final long NOW_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     @Test
     void only2xxIsASuccess() {
-        assertThat(List.of(200, 204, 299)).allMatch(status -> judge(status).verdict() == Verdict.DELIVERED);
+        assertThat(List.of(200, 204, 299)).allMatch(status -> judge(status).outcome() == Outcome.DELIVERED);
         assertThat(List.of(300, 400, 404, 489, 500))
-                .allMatch(status -> judge(status).verdict() == Verdict.RETRYABLE);
+                .allMatch(status -> judge(status).outcome() == Outcome.RETRYABLE);
     }
 
     @Test
     void theRetriesEndOnlyWithBothTheStatusAndTheHeader() {
-        assertThat(judge(489, "upstash-nonretryable-error", "True").verdict()).isEqualTo(Verdict.FATAL);
-        assertThat(judge(500, "Upstash-NonRetryable-Error", "true").verdict()).isEqualTo(Verdict.RETRYABLE);
+        assertThat(judge(489, "upstash-nonretryable-error", "True").outcome()).isEqualTo(Outcome.FATAL);
+        assertThat(judge(500, "Upstash-NonRetryable-Error", "true").outcome()).isEqualTo(Outcome.RETRYABLE);
     }
 
     @Test
     void theDefaultBackOffIsThatOfQStash() {
         assertThat(IntStream.of(0, 1, 2, 3, 4, 99)
                         .mapToLong(retried ->
-                                Verdicts.failed(retry("", retried), "").retryDelayMillis() / 1_000))
+                                Attempts.failed(retry("", retried), "").retryDelayMillis() / 1_000))
                 .containsExactly(12L, 148L, 1_808L, 22_026L, 86_400L, 86_400L);
     }
 
@@ -78,7 +78,7 @@ final class VerdictsTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             response.headers().add(namesAndValues[i], namesAndValues[i + 1]);
         }
-        return Verdicts.ofResponse(retry("pow(2, retried) * 1000", 2), response, ResponseBody.excerpt(), NOW_MILLIS);
+        return Attempts.ofResponse(retry("pow(2, retried) * 1000", 2), response, ResponseBody.excerpt(), NOW_MILLIS);
     }
 
     private static Delivery retry(String expression, int retried) {

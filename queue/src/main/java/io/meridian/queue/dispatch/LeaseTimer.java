@@ -5,7 +5,7 @@ import io.meridian.engine.queue.Sync;
 import java.util.concurrent.TimeUnit;
 
 /** A dispatcher's view of its lease in one database. It is timed from when each Sync was sent, and so ends early. */
-final class Lease {
+final class LeaseTimer {
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Leaves time to notice the end and to abort the requests, before another dispatcher may send them again. */

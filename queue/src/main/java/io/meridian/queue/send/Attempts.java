@@ -3,9 +3,9 @@ package io.meridian.queue.send;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.queue.Delivery;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Attempt;
-import io.meridian.engine.queue.model.Attempt.Verdict;
+import io.meridian.engine.queue.model.Attempt.Outcome;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.RetryDelay;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -14,43 +14,48 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides what becomes of a message after an attempt, and when it is retried. */
-final class Verdicts {
+final class Attempts {
     private static final int NON_RETRYABLE_STATUS = 489;
 
-    private Verdicts() {}
+    private Attempts() {}
 
-    static Attempt ofResponse(Delivery delivery, HttpResponse response, ResponseBody body, long nowMillis) {
-        int status = response.status().code();
+    static Attempt ofResponse(Delivery delivery, HttpResponse head, ResponseBody body, long nowMillis) {
+        int status = head.status().code();
         boolean isSuccess = status / 100 == 2;
         boolean isNeeded =
                 delivery.needsResponseBody() || delivery.message().spec().hasFollowUp();
         if (isSuccess && !isNeeded) {
             // Only the status is stored, so the rest would just fill the replicated log.
-            return new Attempt(delivery.claim(), Verdict.DELIVERED, 0, new Answer(status, List.of(), Bytes.EMPTY, ""));
+            return new Attempt(
+                    delivery.claim(),
+                    Outcome.DELIVERED,
+                    0,
+                    new DestinationResponse(status, List.of(), Bytes.EMPTY, ""));
         }
-        HttpHeaders headers = response.headers();
+        HttpHeaders headers = head.headers();
         List<Header> lines = new ArrayList<>(headers.size());
         headers.forEach(line -> lines.add(new Header(line.getKey(), line.getValue())));
-        Answer whole = new Answer(status, lines, body.content(), "", !body.isWhole());
-        Answer answer = isNeeded ? whole : whole.excerpt();
+        DestinationResponse whole = new DestinationResponse(status, lines, body.content(), "", !body.isWhole());
+        DestinationResponse stored = isNeeded ? whole : whole.excerpt();
         if (status == NON_RETRYABLE_STATUS && headers.contains("Upstash-NonRetryable-Error", "true", true)) {
-            return new Attempt(delivery.claim(), Verdict.FATAL, 0, answer);
+            return new Attempt(delivery.claim(), Outcome.FATAL, 0, stored);
         }
         if (isSuccess) {
-            return new Attempt(delivery.claim(), Verdict.DELIVERED, 0, answer);
+            return new Attempt(delivery.claim(), Outcome.DELIVERED, 0, stored);
         }
         long delayMillis = RetryAfter.millisOf(headers, nowMillis).orElseGet(() -> backOffMillis(delivery));
-        return new Attempt(delivery.claim(), Verdict.RETRYABLE, delayMillis, answer);
+        return new Attempt(delivery.claim(), Outcome.RETRYABLE, delayMillis, stored);
     }
 
     /** An attempt that got no response. */
     static Attempt failed(Delivery delivery, String error) {
-        return new Attempt(delivery.claim(), Verdict.RETRYABLE, backOffMillis(delivery), Answer.ofError(error));
+        return new Attempt(
+                delivery.claim(), Outcome.RETRYABLE, backOffMillis(delivery), DestinationResponse.ofError(error));
     }
 
     /** An attempt that a retry would not help. */
     static Attempt refused(Delivery delivery, String error) {
-        return new Attempt(delivery.claim(), Verdict.FATAL, 0, Answer.ofError(error));
+        return new Attempt(delivery.claim(), Outcome.FATAL, 0, DestinationResponse.ofError(error));
     }
 
     private static long backOffMillis(Delivery delivery) {

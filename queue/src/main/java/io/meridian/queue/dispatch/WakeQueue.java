@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Wakes sleeping databases on all replicas, a few at a time. Thousands may be due in the same second, and a client that
  * needs a wake must not queue behind all of them.
  */
-final class Wakes {
+final class WakeQueue {
     private static final int RUNNING_MAX = 8;
 
     private final DispatchLoop loop;
@@ -24,7 +24,7 @@ final class Wakes {
 
     private record Wake(Replica leader, int database, Consumer<Reply.@Nullable Failure> then) {}
 
-    Wakes(DispatchLoop loop) {
+    WakeQueue(DispatchLoop loop) {
         this.loop = loop;
     }
 

@@ -2,8 +2,8 @@
 package io.meridian.engine.queue;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.queue.model.Answer;
 import io.meridian.engine.queue.model.Callback;
+import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.queue.model.Message;
@@ -15,23 +15,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Builds the messages that tell a callback about an attempt. */
-public final class Reports {
+public final class CallbackMessages {
     private static final Header JSON = new Header("Content-Type", "application/json");
 
-    private Reports() {}
+    private CallbackMessages() {}
 
     /** Writes a report, and leaves its object open for further fields. */
-    public static JsonWriter begin(StoredMessage source, Answer answer, Bytes sourceBody) {
+    public static JsonWriter beginBody(StoredMessage source, DestinationResponse response, Bytes sourceBody) {
         Message message = source.message();
         Target target = source.spec().target();
         Origin origin = source.spec().origin();
         return new JsonWriter()
                 .open('{')
-                .field("status", answer.status())
-                .field("header", answer.headers())
+                .field("status", response.status())
+                .field("header", response.headers())
                 .name("body")
-                .base64(answer.status() == 0 ? Bytes.of(answer.error()) : answer.body())
-                .flag("bodyTruncated", answer.isBodyCut())
+                .base64(response.status() == 0 ? Bytes.of(response.error()) : response.body())
+                .flag("bodyTruncated", response.isBodyCut())
                 .field("retried", source.progress().retried())
                 .field("maxRetries", target.retries())
                 .field("sourceMessageId", message.id())
@@ -52,12 +52,12 @@ public final class Reports {
     }
 
     /** The message that carries a report. The report quotes its source, so it is redacted if any of that is. */
-    public static MessageSpec messageFor(Callback callback, MessageSpec source, Bytes report) {
+    public static MessageSpec of(Callback callback, MessageSpec source, Bytes body) {
         List<Header> headers = new ArrayList<>(callback.target().headers());
         if (Header.find(headers, JSON.name()).isEmpty()) {
             headers.add(JSON);
         }
-        return MessageSpec.of(callback.target().withHeaders(headers), report)
+        return MessageSpec.of(callback.target().withHeaders(headers), body)
                 .withOrigin(Origin.ofCaller(source.origin().callerIp()))
                 .withRedacted(source.redacted().isEmpty() ? Redacted.NONE : Redacted.ALL);
     }
