@@ -288,7 +288,7 @@ final class GatewayIT {
         for (String userId : List.of(queue.tenant().uuid(), queue.tenant().uuid() + "0")) {
             String path = "/v2/workflows/hooks/" + userId + "/wfr_1/event";
             Await.until("the caller is limited", () -> stranger.post(path, "").status() == 429);
-            stranger.post(path, "x".repeat((1 << 20) + 1)).fails(413, "the body of a webhook");
+            stranger.post(path, "x".repeat((1 << 20) + 1)).fails(413, "a webhook's body");
         }
         queue.client().post(publishPath(), "x").ok();
     }

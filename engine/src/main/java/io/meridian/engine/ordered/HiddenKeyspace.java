@@ -49,7 +49,7 @@ public interface HiddenKeyspace {
     /** Whether the database has reached its memory limit, so that new data must be refused. */
     boolean isFull();
 
-    /** Whether the database is far over that limit, so that even work that has begun must not add more. */
+    /** Whether the database is 25 % over that limit, so that even work that has begun must not add more. */
     boolean isOverdrawn();
 
     /** Whether the database has used up its time budget, so that writes which can wait must be refused. */

@@ -18,7 +18,7 @@ public record Alarm(Kind kind, long number, String name) {
         WORKFLOW_WAIT,
         WORKFLOW_EXPIRY,
         FIFO_DELETION,
-        /** Only brings the leader's limits to the database. */
+        /** Causes a {@link Sync}, whose only purpose is to store the leader's limits. */
         LIMITS,
         CLOCK_CORRECTION
     }

@@ -20,7 +20,7 @@ public final class CallbackMessages {
 
     private CallbackMessages() {}
 
-    /** Writes a report, and leaves its object open for further fields. */
+    /** Writes a callback's JSON body, and leaves its object open for further fields. */
     public static JsonWriter beginBody(StoredMessage source, DestinationResponse response, Bytes sourceBody) {
         Message message = source.message();
         Target target = source.spec().target();
@@ -51,7 +51,7 @@ public final class CallbackMessages {
                 .field("scheduleId", origin.schedule());
     }
 
-    /** The message that carries a report. The report quotes its source, so it is redacted if any of that is. */
+    /** The message for a callback. Its body quotes the source message, so it is redacted if any part of that is. */
     public static MessageSpec of(Callback callback, MessageSpec source, Bytes body) {
         List<Header> headers = new ArrayList<>(callback.target().headers());
         if (Header.find(headers, JSON.name()).isEmpty()) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Limits the harm of an agreed wall clock that jumps ahead and is corrected later.
  *
- * <p>The jump cannot be told from an outage, so everything that it makes due happens, except that dead letters are
+ * <p>The jump looks like an outage, so all work that it makes due is done, except that dead letters are
  * kept for another day. The correction shows as a write that is earlier than the previous one. All future alarms are
  * then visited, and <em>a wait that began in the future begins now</em>. Visiting an alarm again does no harm.
  */
@@ -16,7 +16,7 @@ public final class ClockJumps {
     /** A smaller step back only lengthens the waits by that much. */
     public static final long STEP_BACK_MILLIS_MIN = 5_000;
 
-    /** An alarm that is this late has been skipped by the clock, or has had no dispatcher. */
+    /** An alarm is this late only if the clock has jumped, or if no dispatcher was running. */
     private static final long OVERDUE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private static final long LETTERS_KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);

@@ -103,7 +103,7 @@ public final class DeadLetters {
 
     /**
      * When a message or a workflow run that failed at this time is removed. That is {@link Alarms#NEVER} while the
-     * queue is paused, or one that is restored from an old backup would lose them at once.
+     * queue is paused, so that a queue restored from an old backup does not lose them at once.
      */
     public long expiryOf(long failedMillis) {
         return queue.totals().isPaused

@@ -14,12 +14,12 @@ import java.util.Optional;
 /**
  * Admits the messages of each FIFO queue in order, as many at a time as its parallelism allows.
  *
- * <p>A message waits in its queue's line until it is admitted, and then keeps its place until it and its callbacks have
- * ended. If the queue is paused or its parallelism is lowered, the newest admitted messages return to the line, each as
- * soon as it has no request in flight.
+ * <p>A message waits in its queue's backlog until it is admitted, and then keeps its place until it and its callbacks
+ * have ended. If the queue is paused or its parallelism is lowered, the newest admitted messages return to the backlog,
+ * each as soon as it has no request in flight.
  */
 public final class FifoQueues {
-    /** How many messages of its line a deletion cancels at once. An alarm cancels the others. */
+    /** How many messages of its backlog a deletion cancels at once. An alarm cancels the others. */
     private static final int CANCELS_MAX = 100;
 
     private final QueueState queue;
@@ -56,7 +56,10 @@ public final class FifoQueues {
         admitAndSave(fifo);
     }
 
-    /** Removes a queue and cancels its messages. The name is free at once, although a long line takes a while. */
+    /**
+     * Removes a queue and cancels its messages. The name is free at once, although a large backlog is canceled in the
+     * background.
+     */
     public void delete(FifoQueue fifo) {
         tables.remove(QueueTables.FIFO_QUEUES, Key.of(fifo.name()));
         for (long number : admittedOf(fifo)) {
@@ -67,7 +70,7 @@ public final class FifoQueues {
     }
 
     /**
-     * Cancels some messages in the line of a deleted queue, and sets the alarm again if more are left.
+     * Cancels some messages in the backlog of a deleted queue, and sets the alarm again if more are left.
      *
      * @param deletion has the queue's name, and a number above those of all its messages
      */
@@ -89,7 +92,7 @@ public final class FifoQueues {
         admitAndSave(fifo.plus(1, 0));
     }
 
-    /** Takes a message out of the line before its turn. It counts as lag until the caller releases it. */
+    /** Takes a message out of the backlog before its turn. It counts as lag until the caller releases it. */
     void skip(Message message) {
         tables.remove(QueueTables.FIFO_BACKLOG, placeOf(message));
     }
@@ -112,7 +115,7 @@ public final class FifoQueues {
         });
     }
 
-    /** Returns a waiting message to the line if the queue has no room for it, or if an older one is back there. */
+    /** Returns a waiting message to the backlog if the queue has no room for it, or if an older one is back there. */
     private FifoQueue withdrawIfSurplus(FifoQueue fifo, long number) {
         StoredMessage stored = queue.messages().get(number);
         Progress progress = stored.progress();

@@ -52,8 +52,8 @@ public final class Lanes {
     }
 
     /**
-     * Puts a message that has had its turn ahead of those that have not, and returns its ticket. That is the message's
-     * number, which was drawn before its earlier ticket and before those of all that waited behind it.
+     * Puts a returned message back at the front of its lane, and returns its ticket. Its number serves as the ticket,
+     * because that is lower than the tickets of all messages behind it.
      */
     long prepend(Message message) {
         return insert(message, message.number());
@@ -82,7 +82,7 @@ public final class Lanes {
                 && tables.first(QueueTables.TURNS, Key.ROOT).isPresent();
     }
 
-    /** The first turn from this key on, with the name of its lane. */
+    /** The first turn at or after this key, with the name of its lane. */
     Optional<Tables.Row<String>> turnFrom(Key from) {
         return tables.ascending(QueueTables.TURNS, from, Key.ROOT.end()).findFirst();
     }

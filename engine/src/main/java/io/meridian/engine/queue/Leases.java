@@ -18,10 +18,13 @@ import java.util.stream.Stream;
 
 /** Hands messages to a dispatcher, and takes them back if it stops renewing its lease. */
 final class Leases {
-    /** A message whose sending keeps killing its dispatcher becomes a dead letter. */
+    /**
+     * After this many lease expiries in a row, the next one makes the message a dead letter: it may be what crashes the
+     * node.
+     */
     private static final int INTERRUPTIONS_MAX = 10;
 
-    /** The bounds on how long a message waits that could grow an overdrawn database. */
+    /** The bounds on how long a message with callbacks is postponed while the database is far over its memory limit. */
     private static final long OVERDRAWN_MILLIS_MIN = 10_000;
 
     private static final long OVERDRAWN_MILLIS_MAX = 600_000;
@@ -76,7 +79,8 @@ final class Leases {
 
     /**
      * Claims ready messages in the order of their lanes' turns. A postponed or dropped message counts towards {@code
-     * claimsMax}. A lane whose next body does not fit keeps its turn, and only bodies that are free overtake it.
+     * claimsMax}. A lane whose next body does not fit keeps its turn, and only messages whose bodies are not charged
+     * overtake it.
      */
     Claimed claim(int claimsMax, long bytesMax) {
         List<Claim> claims = new ArrayList<>();
@@ -145,7 +149,7 @@ final class Leases {
     }
 
     /**
-     * Returns the claims that the holder has never heard of to their lanes.
+     * Finds the claims that the holder has never heard of, and returns their messages to their lanes.
      *
      * @return those of its claims that it must abort
      */
@@ -174,7 +178,7 @@ final class Leases {
         }
         for (Claim claim : claims().limit(EXPIRIES_MAX).toList()) {
             if (!interrupt(claim)) {
-                // Its callbacks have copied its body, which may be huge.
+                // The message has failed, and its callbacks have copied its body, which may be huge. Stop for now.
                 break;
             }
         }
@@ -186,7 +190,7 @@ final class Leases {
         return false;
     }
 
-    /** Shortens a lease that a clock which was ahead has renewed. */
+    /** Shortens a lease that was renewed while the clock was ahead. */
     void correct() {
         long untilMillis = find().orElseThrow().untilMillis;
         if (untilMillis > queue.nowMillis() + Sync.LEASE_MILLIS) {
@@ -209,8 +213,8 @@ final class Leases {
         queue.messages()
                 .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));
         boolean isReturned = interruptions <= INTERRUPTIONS_MAX;
-        DestinationResponse lost =
-                DestinationResponse.ofError("the delivery was interrupted " + interruptions + " times");
+        DestinationResponse lost = DestinationResponse.ofError(
+                "the sending node failed " + interruptions + " times before it could report a result");
         new Settlement(queue)
                 .settle(isReturned ? Attempt.returned(claim, 0) : new Attempt(claim, Attempt.Outcome.FATAL, 0, lost));
         return isReturned;

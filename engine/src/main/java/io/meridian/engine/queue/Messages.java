@@ -80,7 +80,7 @@ public final class Messages {
         tables.put(QueueTables.PROGRESS, stored.key(), stored.progress());
     }
 
-    /** Lets a message that is in no line wait for its time, or else for its lane. */
+    /** Makes a message DELAYED if it is not due yet, and otherwise READY. It must not be in a backlog. */
     void schedule(StoredMessage given) {
         long dueMillis = correctedDueOf(given);
         StoredMessage stored = given.with(given.progress().withDue(dueMillis));
@@ -92,7 +92,7 @@ public final class Messages {
         }
     }
 
-    /** Restarts the wait of a delayed message if a clock that was ahead has begun it. */
+    /** Restarts the wait of a delayed message if it began while the clock was ahead. */
     void correctWait(long number) {
         StoredMessage stored = get(number);
         if (correctedDueOf(stored) != stored.progress().dueMillis()) {
@@ -101,7 +101,7 @@ public final class Messages {
         }
     }
 
-    /** When a message is due, given that no wait can have begun in the future. A fixed time stays. */
+    /** When a message is due, if a wait that seems to begin in the future begins now. An absolute time is unchanged. */
     private long correctedDueOf(StoredMessage stored) {
         Message message = stored.message();
         Progress progress = stored.progress();
@@ -161,7 +161,7 @@ public final class Messages {
         return true;
     }
 
-    /** Ends a message that is in no line and has no claim. */
+    /** Ends a message that is not in a backlog and has no claim. */
     void finish(StoredMessage stored, Stage end, DestinationResponse last) {
         queue.totals().unfinished--;
         queue.totals()

@@ -121,7 +121,7 @@ public final class Publisher {
                         expiryOf(first));
     }
 
-    /** Restarts a deduplication window that a clock which was ahead has begun. */
+    /** Restarts a deduplication window that began while the clock was ahead. */
     void correctWindow(String id) {
         DeduplicationEntry entry = queue.tables().get(QueueTables.DEDUPLICATION, Key.of(id));
         if (entry.sinceMillis > queue.nowMillis()) {
@@ -147,7 +147,7 @@ public final class Publisher {
         checkDailyQuota(1);
     }
 
-    /** Throws if today has had a multiple of the daily quota of messages. */
+    /** Throws if today's messages have reached {@code factor} times the daily quota. */
     public void checkDailyQuota(int factor) {
         long messagesPerDay = queue.messagesPerDay();
         if (messagesPerDay > 0 && queue.totals().today().published() / factor >= messagesPerDay) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The alarms of a queue. While one is due, the group's leader keeps sending {@link Sync}. */
 public final class QueueAlarms {
-    /** An alarm at this time never rings; it only keeps the dispatcher coming. */
+    /** An alarm at this time is always due and never handled, so the dispatcher keeps claiming. */
     private static final long ALWAYS_DUE = 0;
 
     private final Tables tables;

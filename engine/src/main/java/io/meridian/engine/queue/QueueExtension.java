@@ -37,7 +37,7 @@ public interface QueueExtension {
     /** Brings a future alarm of this feature forward if a wrong clock has set it; see {@link ClockJumps}. */
     default void onClockCorrected(QueueState queue, Alarm alarm, long alarmMillis) {}
 
-    /** May correct the dispatcher's verdict on an attempt, and records what it needs of it. */
+    /** May correct the outcome that the dispatcher gave an attempt, and records what it needs of it. */
     default Attempt review(QueueState queue, StoredMessage message, Attempt attempt) {
         return attempt;
     }

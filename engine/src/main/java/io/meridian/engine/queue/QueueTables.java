@@ -69,7 +69,7 @@ public final class QueueTables {
     /** By name. */
     public static final Table<UrlGroup> URL_GROUPS = Table.of(16, UrlGroup.class);
 
-    /** While {@link ClockJumps} visits the alarms, one row: the key from which it goes on. */
+    /** While {@link ClockJumps} visits the alarms, one row: the key at which it continues. */
     static final Table<Bytes> CORRECTION = Table.of(18, Bytes.class);
 
     private QueueTables() {}

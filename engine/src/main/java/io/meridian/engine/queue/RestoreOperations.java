@@ -33,7 +33,8 @@ public final class RestoreOperations {
             queue.tables()
                     .rows(QueueTables.CLAIMS, Key.ROOT)
                     .map(Tables.Row::value)
-                    // A canceled message ends when its lease does. Ending it here would run code that can fail.
+                    // A canceled message ends when its lease does. Finishing it here would run the extensions, and a
+                    // restore must not fail.
                     .filter(claim ->
                             !queue.messages().get(claim.message()).progress().isCancelRequested())
                     .forEach(claim -> new Settlement(queue).settle(Attempt.returned(claim, 0)));

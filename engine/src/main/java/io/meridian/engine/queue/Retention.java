@@ -87,7 +87,7 @@ public final class Retention {
         return tables.first(QueueTables.RETIRED, Key.ROOT).orElseThrow();
     }
 
-    /** However small or short the log is set to be, it keeps recent messages up to the size of two of the largest. */
+    /** Messages of the last minute are kept whatever the log's limits, up to twice the maximum message size. */
     private long expiryOf(Retired oldest) {
         QueueLimits limits = queue.limits();
         long bytes = queue.totals().logBytes;

@@ -85,13 +85,13 @@ final class Settlement {
         messages.finish(stored, Stage.FAILED, response);
     }
 
-    /** Publishes a report to a callback, if there is one. The caller saves the result. */
+    /** Publishes the message for a callback, if there is one. The caller saves the result. */
     private StoredMessage publishCallback(
             StoredMessage source, Optional<Callback> callback, DestinationResponse response, String deadLetterId) {
         if (callback.isEmpty() || source.spec().workflow().isPresent()) {
             return source;
         }
-        // Nothing can refuse an attempt, and the reports of all requests in flight could take gigabytes.
+        // The result of an attempt cannot be refused, and the callbacks of all requests in flight could take gigabytes.
         boolean isCut = queue.isOverdrawn();
         Bytes body = source.spec().body();
         Bytes quoted = isCut ? body.slice(0, Math.min(body.length(), DestinationResponse.EXCERPT_BYTES)) : body;

@@ -13,13 +13,13 @@ import java.util.Optional;
  *
  * @param holder identifies the dispatcher, and is new each time that its node starts
  * @param sequence higher than in the holder's earlier operations; a late one is ignored
- * @param held all claims that the holder is still working on, besides the attempts; given now and then, and after an
- *     unknown outcome
+ * @param held the holder's claims other than those of the attempts; sent every few seconds and after a timeout, so that
+ *     the messages of lost claims are returned
  * @param claimsMax 0 for a dispatcher that has no capacity, or no longer leads the group
  * @param handlesAlarms false for a dispatcher that no longer leads the group
  * @param bytesMax the limit on the claimed bodies, each counted by {@link Delivery#chargedBytes}
- * @param graceMillis how much longer other holders' expired leases last. A group that has just got a leader may have
- *     had none for a while, and a holder that survived needs a moment to report
+ * @param graceMillis how much longer other holders' expired leases last. After an election the group may have been
+ *     without a leader for a while, so a surviving holder needs time to report
  */
 public record Sync(
         long holder,

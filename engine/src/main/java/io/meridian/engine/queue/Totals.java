@@ -36,12 +36,12 @@ public final class Totals {
     /**
      * The stored form.
      *
-     * @param lastNumber one sequence numbers messages, events, tickets and turns
+     * @param lastNumber the last value of the sequence that messages, events, tickets and turns share
      * @param unfinished includes the active messages
      * @param logBytes the size of the messages that are kept only for the log
      * @param isClaimable whether a message can be sent now
      * @param changedMillis when the queue last changed
-     * @param timeOrderedFrom the first number since the clock last stepped back; from it on, numbers rise with time
+     * @param timeOrderedFrom the first number since the clock last stepped back; later numbers are in time order
      * @param lettersKeptUntilMillis no dead letter expires before it; see {@link ClockJumps}
      * @param deadRuns the failed workflow runs in the dead-letter queue; {@code deadLetters} counts only messages
      */

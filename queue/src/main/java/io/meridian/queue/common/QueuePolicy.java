@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * What the operator has set for one database's queue.
  *
- * @param allowedDestinations the rules that open addresses which are not public
+ * @param allowedDestinations the rules that allow destinations with non-public addresses
  * @param configuredKeys the first signing keys, if they must not be random
  * @param signsStandardWebhooks whether deliveries also have the signature of Standard Webhooks
  */

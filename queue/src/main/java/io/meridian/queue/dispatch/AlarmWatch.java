@@ -37,7 +37,10 @@ final class AlarmWatch {
     /** How often distant alarms are read, to notice that the clock has been set back. */
     private static final int POLLS_PER_CLOCK_CHECK = 10;
 
-    /** A database ignores a report while it has a write in flight, which may be from before the correction. */
+    /**
+     * More than one, because a database ignores a report while it has a write in flight, and that write may predate the
+     * correction.
+     */
     private static final int REPORTS_PER_CORRECTION = 2;
 
     private final Replica replica;
@@ -153,7 +156,7 @@ final class AlarmWatch {
         return new Scan(nowMillis, due, sleepers, alarms.earliest(database -> alarms.of(database) <= nowMillis));
     }
 
-    /** Group time never goes back, so it gets further ahead of the agreed wall clock when that does. */
+    /** Group time never goes back, so its lead over the agreed wall clock grows when that clock is set back. */
     private boolean takeCorrectionReport(long aheadMillis) {
         if (aheadMillis - seenAheadMillis >= ClockJumps.STEP_BACK_MILLIS_MIN) {
             correctionReports = REPORTS_PER_CORRECTION;

@@ -8,8 +8,8 @@ import java.util.SequencedMap;
 /**
  * Shares a node's requests and their bytes between databases.
  *
- * <p>A request may hang for hours, so nothing that was given out can be counted on to come back. The fuller the node
- * is, the less a database may therefore hold: the last part is kept for those that hold nothing.
+ * <p>A request may hang for hours, so a database's share shrinks as the node fills. The last quarter of the requests is
+ * reserved for databases that have none in flight.
  */
 final class Capacity {
     /** How many requests a database may always reach while a quarter of the node's are free. */

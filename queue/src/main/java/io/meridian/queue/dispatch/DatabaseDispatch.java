@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class DatabaseDispatch implements GroupOutbox.Source {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseDispatch.class);
 
-    /** The limit on the attempts of one Sync, and the lower one that a full disk admits. */
+    /** The limit on the size of the attempts in one Sync, and the lower limit on a full disk. */
     private static final long REPORT_BYTES = 1 << 20;
 
     private static final long DISK_FULL_REPORT_BYTES = CommandBatch.BYTES_MAX / 4;
@@ -236,7 +236,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         requests.discard();
     }
 
-    /** One Sync, after the operations that go with it. */
+    /** One Sync, and the operations that precede it in its batch. */
     private final class Round implements GroupOutbox.Writes {
         private final long startNanos = System.nanoTime();
         private final List<Args> lines = new ArrayList<>();
@@ -369,7 +369,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
         }
 
         private void send(ClaimedMessages messages, SigningKeys keys) {
-            // Not twice in a row: a group that is always slow delays all windows alike, and must still deliver.
+            // Never return stale claims twice in a row, or a group that is always slow would deliver nothing.
             long ageMillis = hadStaleClaims ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             hadStaleClaims = false;
             messages.unsendable().forEach(requests::addUnsent);

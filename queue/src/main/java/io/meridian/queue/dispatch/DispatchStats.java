@@ -56,7 +56,7 @@ public final class DispatchStats {
         Objects.requireNonNull(attempts.get(outcome)).incrementAndGet();
     }
 
-    /** How many claims have ended with a verdict. */
+    /** How many claims have ended with this outcome. */
     public long attempts(Attempt.Outcome outcome) {
         return Objects.requireNonNull(attempts.get(outcome)).get();
     }

@@ -13,7 +13,10 @@ final class LeaseTimer {
 
     private long renewedNanos = System.nanoTime();
 
-    /** The first Sync lists the claims too: a late one may have left some, and no holder expires its own lease. */
+    /**
+     * Starts overdue, so that the first Sync returns any claims that a delayed earlier one made. A holder never expires
+     * its own lease.
+     */
     private long reconciledNanos = renewedNanos - RENEWAL_NANOS;
 
     private boolean isInDoubt;

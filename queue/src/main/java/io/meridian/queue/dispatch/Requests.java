@@ -37,7 +37,7 @@ final class Requests {
 
     private static final class Running {
         final PendingAttempt pending;
-        /** How much of the body a callback's report may copy. */
+        /** How much of the body a callback's message may copy. */
         final long copiedBytes;
 
         final long startNanos = System.nanoTime();
@@ -53,7 +53,7 @@ final class Requests {
     }
 
     /**
-     * @param bytes its size in the log, and that of the body which a callback's report copies
+     * @param bytes its size in the log, and that of the body which a callback's message copies
      * @param release frees the response in the sender's budget
      */
     private record Finished(Attempt attempt, long bytes, Runnable release) {}
@@ -134,7 +134,10 @@ final class Requests {
         return false;
     }
 
-    /** The oldest attempts that fit a limit together, or a single larger one; those above its own limit are skipped. */
+    /**
+     * The oldest attempts that fit {@code bytesMax} together, or a single larger one. Attempts above
+     * {@code attemptBytesMax} are skipped.
+     */
     List<Attempt> nextReport(long bytesMax, long attemptBytesMax) {
         List<Attempt> attempts = new ArrayList<>();
         long bytes = 0;

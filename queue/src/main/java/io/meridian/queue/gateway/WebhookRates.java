@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * Limits the requests to the webhooks of each user id. It treats ids that do not exist alike, so that a refusal says
  * nothing about a database. Thread-safe.
  *
- * <p>A client that keeps missing is limited first, and does not use up the rate of the other clients.
+ * <p>A client that keeps getting 404 (a miss) is limited first, and does not use up the rate of the other clients.
  */
 final class WebhookRates {
     static final int BURST = 200;

@@ -46,7 +46,7 @@ final class Webhooks {
                 > BODY_BYTES_MAX) {
             throw new HttpException(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                    "the body of a webhook may have " + BODY_BYTES_MAX + " bytes");
+                    "a webhook's body can have at most " + BODY_BYTES_MAX + " bytes");
         }
         if (userId.length() > USER_ID_CHARS_MAX || !isDecodable(head.rawPath())) {
             return new Caller.Anonymous();

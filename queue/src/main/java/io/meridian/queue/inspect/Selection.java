@@ -67,7 +67,7 @@ public record Selection(Parameters parameters, Listing listing) {
                 count());
     }
 
-    /** The log's cursor used to be a time, and the JavaScript SDK still takes a number. 0 stands for the start. */
+    /** Older QStash clients send a time as the log's cursor; 0 means the start. */
     private Optional<Long> timeInCursor() {
         return parameters
                 .one("cursor")

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * Answers with a list that is ordered by name, which it reads page by page.
  *
  * <p>QStash's lists are bare arrays with all items. One that is too large is refused, since its client could not tell
- * that it was cut. With the parameter {@code count} the response is a part instead, and a header has the cursor of the
- * rest.
+ * that it was cut. With the parameter {@code count} the response is one page instead, and a header has the next page's
+ * cursor.
  */
 public final class NamedList {
     private static final String CURSOR_HEADER = "Upstash-Cursor";

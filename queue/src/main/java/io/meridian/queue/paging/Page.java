@@ -35,8 +35,8 @@ public record Page<T>(List<T> matches, Optional<Cursor> rest) {
     }
 
     /**
-     * Reads until the page is full and another match follows, or until the list ends. Clients take an empty page for
-     * the end, so a page is empty only there.
+     * Reads until the page is full and another match follows, or until the list ends. Clients treat an empty page as
+     * the end of the list, so no other page is empty.
      */
     public static <T> Page<T> read(BusyRetries retries, Source<T> source, Cursor start, int count) {
         List<T> matches = new ArrayList<>();

@@ -78,7 +78,7 @@ final class CronParser {
     }
 
     private static Cron interval(String duration) {
-        long millis = Durations.millisOf("the interval of @every", duration);
+        long millis = Durations.millisOf("@every interval", duration);
         if (millis < INTERVAL_MILLIS_MIN || millis > INTERVAL_MILLIS_MAX) {
             throw invalid("the interval of @every must be from 1s to 366d");
         }

@@ -57,7 +57,7 @@ public final class ScheduleEndpoints {
                     "/v2/schedules/{destination...}", call -> create(call, PublishRequest.of(call.request()))),
             QueueEndpoint.get("/v2/meridian/cron", ScheduleEndpoints::preview));
 
-    /** How long the bodies in one list may be in all. */
+    /** The limit on the total size of the bodies in one list. */
     private static final long LISTED_BODY_BYTES_MAX = 2 << 20;
 
     private static final int PREVIEW_TICKS = 5;

@@ -32,7 +32,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final int WRITE_BYTES = 16 << 10;
     /** Busy connections are replaced too, so that deliveries follow a change in DNS. */
     private static final long LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(5);
-    /** A close that crossed the request arrives within a round trip. This leaves room for a retransmission. */
+    /**
+     * A server's close of an idle connection can race with a request. It then arrives within this time, which allows
+     * for one retransmission.
+     */
     private static final long STALE_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Receives the response to the current request. */

@@ -237,7 +237,7 @@ final class Exchange implements PendingAttempt, Dialer.Listener, Connection.List
         drainTimer = after(stepMillis, () -> watchBody(held, readingMillis + (held.isPaused() ? 0 : stepMillis)));
     }
 
-    /** Gives up the connection a second before the receiver says it will, so that few requests cross its close. */
+    /** Gives up the connection a second before the receiver says it will, so that few requests race with its close. */
     private long idleMillis(HttpResponse head) {
         long millis = loop.shared().settings().idleMillis();
         Matcher hint = KEEP_ALIVE_SECONDS.matcher(head.headers().get("Keep-Alive", ""));

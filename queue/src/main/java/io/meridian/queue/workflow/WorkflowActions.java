@@ -135,7 +135,7 @@ public final class WorkflowActions {
                 changesOfStep(call, request.options()));
     }
 
-    /** The SDK rounds a sleep's header to seconds, so the step's own time holds where it is later. */
+    /** The SDK rounds a sleep's header to seconds, so the exact time in the body is used if it is later. */
     private static Publication publicationOf(QueueCall call, PublishRequest request, JsonNode step) {
         MessageOptions options = request.options();
         Publication given = options.applyTo(call, blank());

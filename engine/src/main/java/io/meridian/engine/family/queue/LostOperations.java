@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 /**
  * Decides what is kept for replay of the queue operations in a log that a failover has lost.
  *
- * <p>An operation that brings new data, or that goes by names or verified ids, is replayed. One that the queue and its
+ * <p>An operation is replayed if it adds new data, or refers only to names or verified ids. One that the queue and its
  * workflows repeat by themselves is dropped. Any other is kept as {@link Unreplayable}, so that the operator learns of
- * it: its numbers mean something else in the surviving history, or it has a signing key, which must not lie in a file.
+ * it: its numbers mean something else in the surviving history, or it has a signing key, which must not be written to a
+ * file.
  */
 public final class LostOperations {
     private static final Set<String> REPLAYED = namesOf(

@@ -69,7 +69,10 @@ public final class QueueCommands {
         return Args.of(words);
     }
 
-    /** Requests that are in flight must be settled there too, or they would all be sent again. */
+    /**
+     * Whether the operation is accepted on a full disk. That includes a Sync that only reports results, or its messages
+     * would be sent again.
+     */
     private static boolean runsOnFullDisk(QueueOperation<?> operation) {
         return operation instanceof QueueOperation.Removal
                 || (operation instanceof Sync sync && sync.claimsMax() == 0 && !sync.handlesAlarms());

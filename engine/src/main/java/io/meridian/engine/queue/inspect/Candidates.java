@@ -23,7 +23,7 @@ final class Candidates {
     /** How many events of the messages that a filter names are collected in one read. */
     private static final int CHAINED_EVENTS_MAX = 10_000;
 
-    /** ACTIVE twice, ERROR and RETRY. */
+    /** The most events of one attempt: two ACTIVE, one ERROR and one RETRY. */
     private static final int EVENTS_PER_ATTEMPT = 4;
 
     private final QueueState queue;
@@ -122,7 +122,7 @@ final class Candidates {
         return cursor.isEarliestFirst() ? Stream.concat(older, newer) : Stream.concat(newer, older);
     }
 
-    /** Bisects for the lowest number, not below a given one, from which on all rows are later than a time. */
+    /** Finds by binary search the number, at least {@code lowest}, at which the rows after a time begin. */
     private <V> long firstAfter(Table<V> table, ToLongFunction<V> timeOf, long lowest, long millis) {
         long low = lowest;
         long high = queue.totals().current().lastNumber() + 1;

@@ -26,8 +26,8 @@ public record Match(StoredMessage stored, int bodyBytes, Optional<DeadLetter> le
     }
 
     /**
-     * Whether QStash would still have the message, given its newest event. Clients take a message that is not found for
-     * one that has ended, but also read one right after publishing it, when it may have been delivered already.
+     * Whether {@code GET /v2/messages/ID} finds the message. QStash forgets finished messages, but clients read one
+     * right after publishing it, so it stays for a minute.
      */
     public boolean isCurrentAt(long nowMillis) {
         return switch (stored.progress().stage()) {

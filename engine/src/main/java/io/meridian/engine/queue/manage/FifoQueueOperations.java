@@ -55,7 +55,7 @@ public final class FifoQueueOperations {
     /** See {@link NamePage}. */
     public record FifoQueuePage(List<FifoQueue> queues, String next) {}
 
-    /** Reads the queues whose names sort after one. */
+    /** Reads the queues whose names sort after the given one. */
     public record ListFifoQueues(String after) implements QueueOperation.Read<FifoQueuePage> {
         @Override
         public FifoQueuePage run(QueueState queue) {

@@ -31,7 +31,7 @@ public final class FlowControlOperations {
     /** See {@link NamePage}. A page may be empty although the list continues. */
     public record FlowControlPage(List<Status> lanes, String next) {}
 
-    /** Reads the keys that sort after one and contain a text. */
+    /** Reads the keys that sort after the given one and contain a text. */
     public record ListFlowControls(String after, String search) implements QueueOperation.Read<FlowControlPage> {
         @Override
         public FlowControlPage run(QueueState queue) {

@@ -20,7 +20,10 @@ import java.util.Optional;
 public final class UrlGroupOperations {
     private UrlGroupOperations() {}
 
-    /** Adds endpoints to a group, which is created if it is missing. Each replaces those with its name or its URL. */
+    /**
+     * Adds endpoints to a group, which is created if it is missing. An endpoint replaces any that have its name or its
+     * URL.
+     */
     public record AddEndpoints(String name, List<Endpoint> endpoints) implements QueueOperation.Write<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -45,7 +48,7 @@ public final class UrlGroupOperations {
         }
     }
 
-    /** Removes the endpoints that have one of these names or URLs. The group goes with its last endpoint. */
+    /** Removes the endpoints that have one of these names or URLs. Removing the last endpoint deletes the group. */
     public record RemoveEndpoints(String name, List<Endpoint> endpoints) implements QueueOperation.Removal<Integer> {
         @Override
         public Integer run(QueueState queue) {
@@ -78,7 +81,7 @@ public final class UrlGroupOperations {
     /** See {@link NamePage}. */
     public record UrlGroupPage(List<UrlGroup> groups, String next) {}
 
-    /** Reads the groups whose names sort after one. */
+    /** Reads the groups whose names sort after the given one. */
     public record ListUrlGroups(String after) implements QueueOperation.Read<UrlGroupPage> {
         @Override
         public UrlGroupPage run(QueueState queue) {
@@ -92,7 +95,7 @@ public final class UrlGroupOperations {
         }
     }
 
-    /** Removes a group that no schedule publishes to; returns whether it existed. Its messages go on. */
+    /** Removes a group that no schedule publishes to; returns whether it existed. Its messages are still delivered. */
     public record DeleteUrlGroup(String name) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -18,7 +18,7 @@ public record DestinationResponse(int status, List<Header> headers, Bytes body, 
 
     public static final DestinationResponse NONE = ofError("");
 
-    /** An answer with its whole body. */
+    /** A response with its whole body. */
     public DestinationResponse(int status, List<Header> headers, Bytes body, String error) {
         this(status, headers, body, error, false);
     }

@@ -4,7 +4,7 @@ package io.meridian.engine.queue.model;
 import java.util.Optional;
 
 /**
- * One line of the message log.
+ * One entry of the event log.
  *
  * @param previous the number of the message's previous event
  * @param nextDeliveryMillis set for CREATED and RETRY

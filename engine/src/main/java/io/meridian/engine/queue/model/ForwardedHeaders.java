@@ -65,7 +65,8 @@ public final class ForwardedHeaders {
             bytes += header.name().length() + header.value().length();
         }
         if (bytes > BYTES_MAX) {
-            throw QueueError.INVALID.because("the headers of a message can have at most " + BYTES_MAX + " bytes");
+            throw QueueError.INVALID.because(
+                    "the headers of a message can take at most " + BYTES_MAX + " bytes in total");
         }
         headers.forEach(ForwardedHeaders::checkSyntax);
         return headers;

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/** Writes the JSON bodies that the queue itself sends: reports and workflow entries. */
+/** Writes the JSON bodies that the queue itself sends: callbacks and workflow entries. */
 public final class JsonWriter {
     private final ByteWriter out = new ByteWriter(256);
     private boolean needsComma;

@@ -2,7 +2,7 @@
 package io.meridian.engine.queue.model;
 
 /**
- * The messages that share limits and a waiting line: those with one flow-control key, or else those for one host.
+ * The messages that share limits and a backlog: those with one flow-control key, or else those for one host.
  *
  * @param waiting how many messages are ready
  * @param turn its place among the lanes that can send now; 0 if it cannot
@@ -55,7 +55,7 @@ public record Lane(
         return nowMillis < windowEndMillis() ? window : new Window(nowMillis, 0);
     }
 
-    /** Moves a window that a clock which was ahead has begun to the present. Its requests still count. */
+    /** Moves a window to the present if it began while the clock was ahead. Its requests still count. */
     public Lane withWindowBegunBy(long nowMillis) {
         return window.startMillis > nowMillis ? with(new Window(nowMillis, window.count)) : this;
     }

@@ -7,7 +7,7 @@ package io.meridian.engine.queue.model;
  * @param number unique in its database, and increasing
  * @param nonce makes the id unique across databases, and after a failover or a restore has reused the number
  * @param parent for a callback, the message that keeps its place in a FIFO queue until this one has finished
- * @param isDelayed whether its time was given as a delay, and so is wrong if the clock was
+ * @param isDelayed whether its due time was computed from a delay, and so must be corrected if the clock was wrong
  */
 public record Message(
         long number,

@@ -52,12 +52,15 @@ public record Schedule(
         return next.dueMillis == 0;
     }
 
-    /** Whether a tick is no later than the last one. Only starting anew can go back to such a tick. */
+    /**
+     * Whether a tick is no later than the last one. Such a tick comes up again only after the schedule has been
+     * restarted.
+     */
     boolean hasFired(long tickMillis, long nowMillis) {
         return tickMillis <= last.dueMillis && last.dueMillis - nowMillis <= CORRECTION_MILLIS;
     }
 
-    /** The coming tick if the schedule starts anew with this one. No tick is lost, put off or repeated. */
+    /** The next tick if the schedule is restarted with this first tick. No tick is lost, postponed or repeated. */
     long restartedAt(long firstMillis, long nowMillis) {
         return hasFired(firstMillis, nowMillis) ? next.dueMillis : Math.min(firstMillis, next.dueMillis);
     }

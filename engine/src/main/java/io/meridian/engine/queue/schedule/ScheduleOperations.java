@@ -66,7 +66,7 @@ public final class ScheduleOperations {
             return name;
         }
 
-        /** Applications put their schedules again at each start. That must neither lose a tick nor put it off. */
+        /** Applications re-create their schedules at each start. That must neither lose a tick nor postpone it. */
         private long firstAfter(Schedule old, long nowMillis) {
             return old.isPaused() || !old.cron().equals(cron) ? firstMillis : old.restartedAt(firstMillis, nowMillis);
         }
@@ -93,9 +93,9 @@ public final class ScheduleOperations {
     public record SchedulePage(List<ScheduleWithTemplate> schedules, String next) {}
 
     /**
-     * Reads the schedules whose ids sort after one.
+     * Reads the schedules whose ids sort after the given one.
      *
-     * @param bodyBytesMax how long their bodies may be in all; one that does not fit is omitted
+     * @param bodyBytesMax the limit on the total size of their bodies; a body that does not fit is omitted
      */
     public record ListSchedules(String after, long bodyBytesMax) implements QueueOperation.Read<SchedulePage> {
         @Override
@@ -119,7 +119,7 @@ public final class ScheduleOperations {
         }
     }
 
-    /** Removes a schedule; returns whether it existed. The messages of its ticks go on. */
+    /** Removes a schedule; returns whether it existed. The messages that it has published are still delivered. */
     public record DeleteSchedule(String id) implements QueueOperation.Removal<Boolean> {
         @Override
         public Boolean run(QueueState queue) {

@@ -22,7 +22,7 @@ public final class Schedules {
     /** One row, unless there are no schedules. */
     private static final Table<Long> COUNT = Table.of(68, Long.class);
 
-    /** The alarm that hands out the held ticks, one each time that it rings. No schedule has its empty name. */
+    /** The alarm that hands out the held ticks, one each time it is due. No schedule has its empty name. */
     static final Alarm RELEASE = Alarm.of(Alarm.Kind.SCHEDULE, "");
 
     private final QueueState queue;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <p>An ended run is <em>closed</em>: its waiting messages and its waiters are removed, and its invoker gets the
  * result. Once it has no message and no dead letter it is <em>retired</em>, and counts towards the log's size. It is
- * <em>purged</em> when the log is too old or too large, and its history with the last run that uses it.
+ * <em>purged</em> when the log is too old or too large, and its history is purged with the last run that uses it.
  */
 final class Cleanup {
     private static final int ROWS_PER_RUN = 6;
@@ -62,7 +62,7 @@ final class Cleanup {
         this.runs = new Runs(queue);
     }
 
-    /** Changes the size of the log, and makes sure that the ledger exists. */
+    /** Changes the size of the log, and makes sure that its totals exist. */
     static void count(Tables tables, long moreBytes) {
         RunLogTotals logTotals =
                 tables.find(WorkflowTables.LOG_TOTALS, Key.ROOT).orElse(new RunLogTotals(0, 0));
@@ -111,7 +111,7 @@ final class Cleanup {
                 : millis;
     }
 
-    /** Lets an ended run be closed, at once for a time of 0. */
+    /** Schedules the closing of an ended run; a time of 0 means at once. */
     static void closeAt(QueueState queue, long millis, Closing closing) {
         queue.tables().put(WorkflowTables.CLOSING, Key.of(millis).then(queue.nextNumber()), closing);
     }
@@ -176,8 +176,8 @@ final class Cleanup {
     }
 
     /**
-     * Cancels what waits, and calls. A delivery to the workflow that has begun may finish: it has often ended the run
-     * itself, and aborting the request would not stop the function.
+     * Cancels the run's waiting messages and its calls. A request to the workflow that is in flight may finish: it has
+     * often ended the run itself, and aborting the request would not stop the function.
      */
     private long cancelMessages(Key run, long after) {
         long last = after;
@@ -222,7 +222,7 @@ final class Cleanup {
         count(tables, bytes);
     }
 
-    /** A history counts for its latest run. */
+    /** A shared history is charged to its latest run. */
     private long historyBytesOf(Run run) {
         History history = tables.get(WorkflowTables.HISTORIES, Key.of(run.history()));
         if (history.run() != run.number()) {

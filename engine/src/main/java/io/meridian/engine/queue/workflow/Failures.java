@@ -98,7 +98,9 @@ final class Failures {
                 + 2L * tables.sizeOf(WorkflowTables.FAILURES, Key.of(run.number()));
     }
 
-    /** The report of a run's failure. It has the payload, so it is built when it is sent rather than stored. */
+    /**
+     * The body of a run's failure callback. It contains the payload, so it is built when it is sent rather than stored.
+     */
     Supplier<Bytes> callbackBodyOf(Run run) {
         Failure failure = of(run);
         Bytes payload = runs.entry(run, 0).body();

@@ -27,11 +27,10 @@ import java.util.function.Supplier;
 
 /** Follows the messages of one run: decides whether to send them and with what, and reacts to their results. */
 final class RunMessages {
-    /** Long enough for a step that is still on its way, as from a host that answers before its function has run. */
+    /** Long enough for a late step to arrive: some hosts respond before their function has run. */
     private static final long NO_STEP_RETRY_MILLIS = 10_000;
 
-    private static final String NO_STEP =
-            "the workflow answered with success, but has neither submitted its next step nor ended the run";
+    private static final String NO_STEP = "the workflow returned 2xx without submitting a step or ending the run";
     private static final String NOT_A_WORKFLOW = "detected a non-workflow destination for trigger/invoke."
             + " make sure you are sending the request to the correct endpoint";
     private static final List<Header> JSON = List.of(new Header("Content-Type", "application/json"));
@@ -63,7 +62,10 @@ final class RunMessages {
         return entry.messageId().equals(message.id()) && !entries.hasSuccessor(run, entry) ? entry.leadsTo() : 0;
     }
 
-    /** The result of a parallel step that is not the last leads to no step, but the SDK's middleware observes it. */
+    /**
+     * Whether the message need not be sent. The result of a parallel step is always sent, because the SDK's middleware
+     * observes it.
+     */
     private boolean isObsolete(Message message) {
         boolean isObserved = link.role() == WorkflowLink.Role.ENTRY
                 && runs.isLive(run)
@@ -71,7 +73,9 @@ final class RunMessages {
         return link.role() != WorkflowLink.Role.FAILURE_CALLBACK && !isObserved && stepAwaiting(message) == 0;
     }
 
-    /** A step names its run only by the id, so a run waits while an earlier one with its id is being delivered. */
+    /**
+     * A step identifies its run only by the id, so a run waits while an earlier one with that id is being delivered.
+     */
     QueueExtension.Admission admit(Message message) {
         if (isObsolete(message)) {
             return QueueExtension.Admission.DROP;
@@ -125,7 +129,7 @@ final class RunMessages {
                 link.role() != WorkflowLink.Role.FAILURE_CALLBACK);
     }
 
-    /** The SDK goes by the last entry, so a delivery has the list up to its own entry, even in a retry. */
+    /** The SDK picks its step from the last entry, so a delivery has the list up to its own entry, even in a retry. */
     private Supplier<Bytes> list() {
         Key history = Key.of(run.history());
         List<Entry> list = queue.tables()
@@ -188,7 +192,7 @@ final class RunMessages {
         return failed;
     }
 
-    /** Nothing can refuse an attempt, and the responses to all calls in flight could take gigabytes. */
+    /** The result of an attempt cannot be refused, and the responses to all calls in flight could take gigabytes. */
     private Attempt withinMemory(Attempt call) {
         if (WorkflowLimits.hasRoomFor(queue, call.response().body())) {
             return call;

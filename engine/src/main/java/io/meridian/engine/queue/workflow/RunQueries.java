@@ -135,7 +135,7 @@ public final class RunQueries {
         }
     }
 
-    /** The first of the entries in a range of indexes; none if the run has been removed. */
+    /** Reads a slice from the start of a range of entries; empty if the run has been removed. */
     public record ReadEntries(long run, int from, int until) implements QueueOperation.Read<List<Entry>> {
         @Override
         public List<Entry> run(QueueState queue) {
@@ -146,7 +146,7 @@ public final class RunQueries {
     /** Some of a history's step records, and whether further ones follow. */
     public record StepSlice(List<StepRecord> steps, boolean hasMore) {}
 
-    /** The first of the step records from an id on. */
+    /** Reads a slice of the step records, starting at an id. */
     public record ReadSteps(long run, int from) implements QueueOperation.Read<StepSlice> {
         @Override
         public StepSlice run(QueueState queue) {

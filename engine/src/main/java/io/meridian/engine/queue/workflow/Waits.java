@@ -23,7 +23,7 @@ final class Waits {
     /** Event ids of webhooks are random, so more than one row has the same only if a client repeats them on purpose. */
     private static final int WEBHOOKS_PER_EVENT_MAX = 16;
 
-    /** Releases the overdue waiters, one each time that it rings. No waiter has its number. */
+    /** Releases the overdue waiters, one each time it is due. No waiter has its number. */
     private static final Alarm RELEASE = Alarm.of(Alarm.Kind.WORKFLOW_WAIT, 0);
 
     /** How often a timeout that waits for memory is tried again. */
@@ -122,7 +122,7 @@ final class Waits {
         return tables.get(WorkflowTables.WAITERS, Key.of(alarm.name()).then(alarm.number()));
     }
 
-    /** Restarts a wait that a clock which was ahead has begun. */
+    /** Restarts a wait that began while the clock was ahead. */
     void correctDeadline(Alarm alarm, long alarmMillis) {
         if (alarm.equals(RELEASE)) {
             queue.alarms().move(RELEASE, alarmMillis, queue.nowMillis());

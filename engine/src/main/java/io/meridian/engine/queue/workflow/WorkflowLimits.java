@@ -25,7 +25,7 @@ public final class WorkflowLimits {
     /** How many waiters, runs or messages one operation changes. Each takes about ten rows. */
     public static final int CHANGES_MAX = 100;
 
-    /** Runs that have begun go on until the day has had this many times its quota of messages. */
+    /** Runs that have begun continue until the day's messages reach this multiple of the quota. */
     static final int DAILY_QUOTA_FACTOR = 2;
 
     /** How many rows one query visits. */
@@ -36,7 +36,7 @@ public final class WorkflowLimits {
 
     private WorkflowLimits() {}
 
-    /** A full database refuses only new runs. Those that have begun go on until it is far over its limit. */
+    /** A full database refuses only new runs. Those that have begun continue until it is far over its limit. */
     static void requireMemoryToContinue(QueueState queue) {
         if (queue.isOverdrawn()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);

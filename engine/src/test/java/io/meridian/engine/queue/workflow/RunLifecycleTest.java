@@ -98,7 +98,7 @@ class RunLifecycleTest {
         queue.redis.nowIs(queue.nextAlarm());
         runs.succeed(runs.next());
 
-        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("neither submitted");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("without submitting a step");
     }
 
     @Test
@@ -129,7 +129,7 @@ class RunLifecycleTest {
             queue.redis.pass(Sync.LEASE_MILLIS);
         }
 
-        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("interrupted");
+        assertThat(runs.view("a").failure().orElseThrow().response().error()).contains("the sending node failed");
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.meridian.engine.Bytes;
 /**
  * How a run has ended.
  *
- * @param entries how many its history had by then
+ * @param entries how many entries its history had by then
  * @param result what the workflow's function returned
  */
 public record Ending(Outcome outcome, long millis, int entries, Bytes result) {

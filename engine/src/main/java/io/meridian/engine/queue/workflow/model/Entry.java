@@ -9,7 +9,7 @@ import io.meridian.engine.Bytes;
  *
  * @param messageId of the latest message that delivers the list up to this entry
  * @param dueMillis when that may be delivered, which is later for a sleep
- * @param position of the run after this entry
+ * @param position how far the run has come after this entry
  */
 public record Entry(
         String messageId,

@@ -6,7 +6,7 @@ import io.meridian.engine.queue.model.Message;
 import java.util.Optional;
 
 /**
- * Why a run has failed, and what has become of that.
+ * Why a run failed, and the state of its dead letter and failure callback.
  *
  * @param source the message whose attempts failed, without its body
  * @param isDeadLetter whether the run is still in the dead-letter queue
