@@ -3,6 +3,7 @@ package io.meridian.queue.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.meridian.engine.queue.QueueOperation;
+import io.meridian.engine.queue.inspect.NamePage;
 import io.meridian.engine.queue.manage.FlowControlOperations.FlowControlPage;
 import io.meridian.engine.queue.manage.FlowControlOperations.ListFlowControls;
 import io.meridian.engine.queue.manage.FlowControlOperations.PinFlowControl;
@@ -14,7 +15,6 @@ import io.meridian.engine.queue.manage.FlowControlOperations.UnpinFlowControl;
 import io.meridian.engine.queue.manage.QueueServiceOperations.ReadQueueTotals;
 import io.meridian.engine.queue.model.Durations;
 import io.meridian.engine.queue.model.FlowControl;
-import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.http.Response;

@@ -2,7 +2,7 @@
 package io.meridian.queue.paging;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.meridian.engine.queue.model.NamePage;
+import io.meridian.engine.queue.inspect.NamePage;
 import io.meridian.engine.queue.model.Names;
 import io.meridian.http.HttpException;
 import io.meridian.http.Response;

@@ -6,10 +6,10 @@ import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.QueueTables;
+import io.meridian.engine.queue.inspect.NamePage;
 import io.meridian.engine.queue.model.FlowControl;
 import io.meridian.engine.queue.model.Lane;
 import io.meridian.engine.queue.model.Lane.Controls;
-import io.meridian.engine.queue.model.NamePage;
 import io.meridian.engine.queue.model.QueueError;
 import java.util.List;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.engine.queue.model;
+package io.meridian.engine.queue.inspect;
 
 import java.util.ArrayList;
 import java.util.Iterator;
