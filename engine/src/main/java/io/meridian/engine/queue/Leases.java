@@ -9,6 +9,7 @@ import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Event;
 import io.meridian.engine.queue.model.Progress;
+import io.meridian.engine.queue.model.WorkflowLink;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,7 +97,7 @@ final class Leases {
                 break;
             }
             StoredMessage stored = queue.lanes().firstOf(turn.value());
-            if (stored.spec().hasFollowUp() && queue.isOverdrawn()) {
+            if (mayGrowDatabase(stored) && queue.isOverdrawn()) {
                 // A millisecond per message, or a large backlog would keep the group busy with postponing it.
                 postpone(stored, Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX));
                 continue;
@@ -116,6 +117,15 @@ final class Leases {
             claims.add(start(stored));
         }
         return new Claimed(claims, neededBytes);
+    }
+
+    /** A run's failure callback stores only an excerpt, and the run cannot be removed before it has been sent. */
+    private static boolean mayGrowDatabase(StoredMessage stored) {
+        return stored.spec().hasFollowUp()
+                && stored.spec()
+                        .workflow()
+                        .filter(link -> link.role() == WorkflowLink.Role.FAILURE_CALLBACK)
+                        .isEmpty();
     }
 
     /** Takes a message out of its lane if an extension does not want it sent now. */

@@ -28,6 +28,11 @@ public record DestinationResponse(int status, List<Header> headers, Bytes body, 
     }
 
     public DestinationResponse excerpt() {
+        return excerpt(EXCERPT_BYTES);
+    }
+
+    /** An excerpt of the headers, with up to this much of the body. */
+    public DestinationResponse excerpt(int bodyBytesMax) {
         List<Header> kept = new ArrayList<>();
         long bytes = 0;
         for (Header header : headers) {
@@ -40,9 +45,9 @@ public record DestinationResponse(int status, List<Header> headers, Bytes body, 
         return new DestinationResponse(
                 status,
                 kept,
-                body.slice(0, Math.min(body.length(), EXCERPT_BYTES)),
+                body.slice(0, Math.min(body.length(), bodyBytesMax)),
                 error,
-                isBodyCut || body.length() > EXCERPT_BYTES);
+                isBodyCut || body.length() > bodyBytesMax);
     }
 
     public DestinationResponse withoutContent() {

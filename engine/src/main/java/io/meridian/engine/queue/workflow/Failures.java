@@ -57,9 +57,7 @@ final class Failures {
     void fail(Run run, Message message, int retried, DestinationResponse last) {
         runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
         Message source = message.withSpec(MessageSpec.of(run.options().target(), Bytes.EMPTY));
-        Bytes body = last.body().slice(0, Math.min(last.body().length(), RESPONSE_BYTES_MAX));
-        DestinationResponse response =
-                new DestinationResponse(last.status(), last.excerpt().headers(), body, last.error());
+        DestinationResponse response = queue.isOverdrawn() ? last.excerpt() : last.excerpt(RESPONSE_BYTES_MAX);
         Failure failure =
                 new Failure(run.number(), queue.nowMillis(), source, retried, response, true, Optional.empty());
         tables.put(WorkflowTables.DEAD, Key.of(failure.millis()).then(run.number()), run.number());

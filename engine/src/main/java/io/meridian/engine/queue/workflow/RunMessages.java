@@ -194,7 +194,7 @@ final class RunMessages {
 
     /** The result of an attempt cannot be refused, and the responses to all calls in flight could take gigabytes. */
     private Attempt withinMemory(Attempt call) {
-        if (WorkflowLimits.hasRoomFor(queue, call.response().body())) {
+        if (!queue.isOverdrawn() || call.response().excerpt().equals(call.response())) {
             return call;
         }
         return new Attempt(

@@ -10,12 +10,14 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.Delivery;
+import io.meridian.engine.queue.model.Callback;
 import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Runs in a database that is at the limit of its memory or of its daily messages. */
@@ -176,6 +178,46 @@ class RunQuotasTest {
         freeMemory();
         var _ = runs.drain();
         assertThat(runs.view("a").entries()).isEqualTo(81);
+    }
+
+    @Test
+    void largeHeadersOfACallsResponseFailItInAnOverdrawnDatabase() {
+        Delivery first = runs.begin("a");
+        runs.call("a", 1, 0);
+        runs.succeed(first);
+        Delivery call = runs.next();
+        overdraw();
+
+        queue.respond(
+                call,
+                new DestinationResponse(200, List.of(new Header("X-Large", "x".repeat(30_000))), Bytes.EMPTY, ""));
+
+        freeMemory();
+        assertThat(runs.next().body().get().toString()).contains("\"status\":0").doesNotContain("X-Large");
+    }
+
+    @Test
+    void runThatFailsInAnOverdrawnDatabaseKeepsAMarkedExcerpt() {
+        Callback callback = new Callback(Target.of("https://example.com/failed"), 0);
+        Delivery first = runs.begin("a", options("").withCallbacks(Optional.empty(), Optional.of(callback)));
+        overdraw();
+
+        queue.respond(first, new DestinationResponse(500, List.of(), Bytes.of("x".repeat(30_000)), ""));
+
+        assertThat(runs.next().body().get().toString()).hasSizeLessThan(5_000).contains("\"bodyTruncated\":true");
+    }
+
+    @Test
+    void deletedDeadRunIsFreedInAnOverdrawnDatabase() {
+        Callback callback = new Callback(Target.of("https://example.com/failed"), 0);
+        Delivery first = runs.begin("a", options(LARGE).withCallbacks(Optional.empty(), Optional.of(callback)));
+        overdraw();
+        queue.respond(first, 500);
+        var _ = queue.run(new DeadRunOperations.DeleteDeadRuns(List.of(runs.deadLetterOf("a"))));
+
+        queue.respond(runs.next(), 200);
+
+        runs.assertExpiresCompletely();
     }
 
     @Test
