@@ -10,6 +10,7 @@ import io.meridian.rest.message.IdempotencyKey;
 import io.meridian.rest.message.ResponseEncoder;
 import io.meridian.rest.message.RestFormat;
 import io.meridian.rest.message.RestPaths;
+import io.meridian.rest.signature.RequestNonce;
 import io.meridian.router.testing.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -279,6 +280,7 @@ class OpenApiTest {
                         RestFormat.RESPONSE_FORMAT.toString(),
                         ResponseEncoder.SYNC_TOKEN.toString(),
                         IdempotencyKey.NAME.toString(),
+                        RequestNonce.HEADER,
                         RequestSettings.CONSISTENCY.toString());
         try (HttpPeer http = rest.connect()) {
             http.ask("GET", "/set/k/v", "");
@@ -291,6 +293,7 @@ class OpenApiTest {
                 String none = name + ": none-of-these";
                 boolean isStrict = name.equals(RestFormat.RESPONSE_FORMAT.toString())
                         || name.equals(RestFormat.REQUEST_ENCODING.toString())
+                        || name.equals(RequestNonce.HEADER)
                         || name.equals(RequestSettings.CONSISTENCY.toString());
                 assertThat(http.ask("GET", "/get/k", "", none).status()).isEqualTo(isStrict ? 400 : 200);
             });
