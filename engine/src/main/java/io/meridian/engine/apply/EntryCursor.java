@@ -147,6 +147,10 @@ public final class EntryCursor {
                         state.keys().budget().markInReserve(one.database());
                         yield NONE;
                     }
+                    case Section.HiddenLimit limit -> {
+                        state.keys().budget().setHiddenLimit(limit.database(), limit.bytes());
+                        yield NONE;
+                    }
                     case Section.Evicting evicting -> {
                         state.keys().budget().markEvicting(evicting.database());
                         yield NONE;

@@ -9,6 +9,7 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.database.OpenDatabases;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class CommandBatch {
     private int featureLevel;
     private boolean addsNothing = true;
     private boolean hasSigned;
+    private boolean writesHiddenKeys;
     private boolean timesAll;
     private boolean isTraced;
     private long epoch;
@@ -85,6 +87,7 @@ public final class CommandBatch {
         batch.featureLevel = received.featureLevel();
         batch.addsNothing = received.addsNothing();
         batch.hasSigned = received.hasSigned();
+        batch.writesHiddenKeys = received.writesHiddenKeys();
         return batch;
     }
 
@@ -106,6 +109,11 @@ public final class CommandBatch {
     /** The feature level that a group needs to apply these writes. */
     public int featureLevel() {
         return featureLevel;
+    }
+
+    /** Whether a write outside a transaction changes hidden keys. */
+    public boolean writesHiddenKeys() {
+        return writesHiddenKeys;
     }
 
     /** Whether none of the writes can grow the data. */
@@ -199,6 +207,7 @@ public final class CommandBatch {
         writes++;
         featureLevel = Math.max(featureLevel, args.featureLevel());
         addsNothing &= spec.addsNothing();
+        writesHiddenKeys |= spec.has(Flag.USES_HIDDEN_KEYS);
     }
 
     /**
@@ -288,6 +297,7 @@ public final class CommandBatch {
         copy.featureLevel = featureLevel;
         copy.addsNothing = addsNothing;
         copy.hasSigned = hasSigned;
+        copy.writesHiddenKeys = writesHiddenKeys;
         return copy;
     }
 

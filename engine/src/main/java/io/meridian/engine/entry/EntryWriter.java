@@ -30,6 +30,7 @@ import java.util.zip.CRC32C;
  *         | 14 limit:varint count:varint database:varint*           remove expired keys of these databases
  *         | 15 database:varint                                      writes to a database will follow
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
+ *         | 21 database:varint bytes:varint                         the limit of a database's hidden keys
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
  * </pre>
  */
@@ -53,6 +54,7 @@ public final class EntryWriter {
     static final int EXPIRE_IN = 14;
     static final int WAKE = 15;
     static final int SCRIPT_LIMIT = 20;
+    static final int HIDDEN_LIMIT = 21;
 
     /** The offset of the checksum, which covers the format byte and everything from BODY_AT on. */
     static final int CRC_AT = 1;
@@ -154,6 +156,11 @@ public final class EntryWriter {
                 out.varint(limit.database());
                 out.varint(limit.steps());
                 out.u8(limit.isOverdrawn() ? 1 : 0);
+            }
+            case Section.HiddenLimit limit -> {
+                out.u8(HIDDEN_LIMIT);
+                out.varint(limit.database());
+                out.varint(limit.bytes());
             }
             case Section.Evicting evicting -> {
                 out.u8(EVICTING);

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,6 +22,7 @@ final class ReceivedWrites {
     private int featureLevel;
     private boolean addsNothing = true;
     private boolean hasSigned;
+    private boolean writesHiddenKeys;
 
     /**
      * Parses the writes. Throws CorruptBytesException for invalid ones, and NewerVersionException if they need a newer
@@ -49,6 +51,10 @@ final class ReceivedWrites {
         return featureLevel;
     }
 
+    boolean writesHiddenKeys() {
+        return writesHiddenKeys;
+    }
+
     boolean hasSigned() {
         return hasSigned;
     }
@@ -68,6 +74,7 @@ final class ReceivedWrites {
                 var _ = write.parser().parseAgain(args);
                 featureLevel = Math.max(featureLevel, args.featureLevel());
                 addsNothing &= write.spec().addsNothing();
+                writesHiddenKeys |= write.spec().has(Flag.USES_HIDDEN_KEYS);
             }
             case Transaction transaction -> {
                 items.add(new CommandBatch.Item(database, 0, null));

@@ -42,6 +42,12 @@ public sealed interface Section {
         public static final int ALL = -1;
     }
 
+    /**
+     * How large a database's hidden keys can become before it is {@link Overdrawn}. It is a size rather than the room
+     * left, so that it also covers what the entries in flight add. Needs feature level 3.
+     */
+    record HiddenLimit(int database, long bytes) implements Section {}
+
     /** Marks a database as having evictable keys, so a script's overdraft can be recovered. Needs feature level 2. */
     record Evicting(int database) implements Section {}
 

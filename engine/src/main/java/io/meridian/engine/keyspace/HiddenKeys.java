@@ -154,6 +154,14 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public long headroomBytes() {
+        if (version == 0) {
+            return Long.MAX_VALUE;
+        }
+        return isOverdrawn() ? 0 : Math.max(0, group.budget().hiddenLimit() - memoryBytes());
+    }
+
+    @Override
     public boolean isOutOfTime() {
         return version != 0 && group.scriptWork().isExhausted();
     }

@@ -61,6 +61,7 @@ public final class EntryBudget {
     private final TreeMap<Integer, Budget> databaseBudgets = new TreeMap<>();
     // By database, the bytes of the keys that the entry named for eviction but did not evict.
     private final TreeMap<Integer, Long> notEvicted = new TreeMap<>();
+    private final TreeMap<Integer, Long> hiddenLimits = new TreeMap<>();
     private final TreeSet<Integer> overdrawn = new TreeSet<>();
     private final TreeSet<Integer> evicting = new TreeSet<>();
     private final TreeSet<Integer> inReserve = new TreeSet<>();
@@ -114,6 +115,7 @@ public final class EntryBudget {
         hasOverdraft = false;
         databaseBudgets.clear();
         notEvicted.clear();
+        hiddenLimits.clear();
         overdrawn.clear();
         evicting.clear();
         inReserve.clear();
@@ -141,6 +143,16 @@ public final class EntryBudget {
     public void setLimit(int databaseId, long bytes, long notEvictedMax) {
         databaseBudgets.put(
                 databaseId, new Budget(notEvicted.getOrDefault(databaseId, 0L) > notEvictedMax ? 0 : bytes));
+    }
+
+    /** Sets the size of a database's hidden keys beyond which it would be far over its memory limit. */
+    public void setHiddenLimit(int databaseId, long bytes) {
+        hiddenLimits.put(databaseId, bytes);
+    }
+
+    /** That size for the current command's database; {@link Long#MAX_VALUE} if the entry sets none. */
+    public long hiddenLimit() {
+        return hiddenLimits.getOrDefault(database, Long.MAX_VALUE);
     }
 
     /** Marks a database as far over its memory limit for this entry. */

@@ -52,6 +52,9 @@ public interface HiddenKeyspace {
     /** Whether the database is 25 % over that limit, so that even work that has begun must not add more. */
     boolean isOverdrawn();
 
+    /** How much these keys can grow before the database is overdrawn. It reflects the changes made so far. */
+    long headroomBytes();
+
     /** Whether the database has used up its time budget, so that writes which can wait must be refused. */
     boolean isOutOfTime();
 

@@ -100,6 +100,7 @@ final class Leases {
             if (mayGrowDatabase(stored) && queue.isOverdrawn()) {
                 // A millisecond per message, or a large backlog would keep the group busy with postponing it.
                 postpone(stored, Math.clamp(queue.totals().unfinished, OVERDRAWN_MILLIS_MIN, OVERDRAWN_MILLIS_MAX));
+                queue.extensions().forEach(extension -> extension.onPostponedForMemory(queue, stored));
                 continue;
             }
             if (!isAdmitted(stored)) {

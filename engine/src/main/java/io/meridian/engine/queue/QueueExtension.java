@@ -20,6 +20,9 @@ public interface QueueExtension {
         return Admission.SEND;
     }
 
+    /** Runs each time a message has been postponed because its database is overdrawn. */
+    default void onPostponedForMemory(QueueState queue, StoredMessage message) {}
+
     /** About how much longer {@link #prepare} makes a message's body. */
     default long addedBodyBytes(QueueState queue, StoredMessage message) {
         return 0;

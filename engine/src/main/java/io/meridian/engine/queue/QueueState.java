@@ -190,6 +190,11 @@ public final class QueueState {
         return keys.isOverdrawn();
     }
 
+    /** See {@link HiddenKeyspace#headroomBytes}. */
+    public long headroomBytes() {
+        return keys.headroomBytes();
+    }
+
     /** Refuses new work in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

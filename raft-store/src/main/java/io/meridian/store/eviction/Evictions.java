@@ -39,6 +39,9 @@ public final class Evictions {
     /** At most a database's limit divided by this is kept free for retries of refused commands. */
     private static final int KEPT_FREE_DIVISOR = 2;
 
+    /** More than the copies that one entry's workflow operations make, so a node with this much needs no limits. */
+    private static final long AMPLE_HEADROOM_BYTES = 128L << 20;
+
     /** For how many checks after a write its database is examined every time, since the entry is applied later. */
     private static final int CHECKS_AFTER_WRITE = 20;
 
@@ -195,6 +198,37 @@ public final class Evictions {
             }
         }
         return !canEvict || left + slack >= bytes;
+    }
+
+    /** Whether {@link #hiddenLimitsFor} has to read the state. Takes no lock. */
+    public boolean needsHiddenLimits(Proposal proposal) {
+        return proposal.batches.stream().anyMatch(Evictions::writesHiddenKeys)
+                && (!memory.hasSingleLimit()
+                        || memory.bytesUntilOverdrawn(freeBytes()) < AMPLE_HEADROOM_BYTES + proposal.bytes);
+    }
+
+    /** Builds the sections that keep workflows from overdrawing their databases. May take the state's shared lock. */
+    public List<Section> hiddenLimitsFor(Proposal proposal) {
+        if (!needsHiddenLimits(proposal)) {
+            return List.of();
+        }
+        SortedMap<Integer, Long> bytes = new TreeMap<>();
+        proposal.batches.stream().filter(Evictions::writesHiddenKeys).forEach(waiting -> addWritten(waiting, bytes));
+        List<Section> sections = new ArrayList<>();
+        state.inspect(group -> bytes.keySet().forEach(database -> sections.add(hiddenLimitOf(group, database))));
+        return sections;
+    }
+
+    private static boolean writesHiddenKeys(PendingBatch waiting) {
+        return waiting.batch.writesHiddenKeys();
+    }
+
+    private Section hiddenLimitOf(GroupState group, int database) {
+        EvictionPolicy policy = memory.rules().policyOf(database);
+        // With a volatile policy it may have nothing to evict.
+        long evictable = policy.evicts() && !policy.isVolatile() ? evictableBytes(group, database) : 0;
+        long headroom = memory.bytesUntilOverdrawn(database, group.usedBytes(database), freeBytes()) + evictable;
+        return new Section.HiddenLimit(database, Math.max(0, group.databases().hiddenBytes(database) + headroom));
     }
 
     private static long evictableBytes(GroupState group, int database) {

@@ -150,6 +150,17 @@ public final class MemoryBudget {
         return databaseBytes - limit > limit / OVERDRAWN_DIVISOR;
     }
 
+    /** How much a node with this many bytes {@link #freeBytes} can add before it is far over its limit. */
+    public long bytesUntilOverdrawn(long left) {
+        return left + Math.min(rules.bytesMax(), BYTES_MAX) / OVERDRAWN_DIVISOR;
+    }
+
+    /** The same for a database of this size, which is also bound by its node's limit. */
+    public long bytesUntilOverdrawn(int database, long databaseBytes, long leftOnNode) {
+        long limit = Math.min(rules.bytesMaxOf(database), BYTES_MAX);
+        return Math.min(limit + limit / OVERDRAWN_DIVISOR - databaseBytes, bytesUntilOverdrawn(leftOnNode));
+    }
+
     /** Whether scripts get an overdraft on a node with this many bytes {@link #freeBytes}, even if it is overdrawn. */
     public boolean hasReserve(long left) {
         return !isOverdrawn(left)

@@ -53,7 +53,9 @@ public final class EntryBuilder {
 
     /** Like {@link #build}; empty if keys may have to be evicted and an entry holds the group's lock for long. */
     Optional<Bytes> tryBuild(Proposal proposal) {
-        return memory.hasSingleLimit() ? Optional.of(build(proposal)) : state.tryRead(_ -> build(proposal));
+        return memory.hasSingleLimit() && !evictions.needsHiddenLimits(proposal)
+                ? Optional.of(build(proposal))
+                : state.tryRead(_ -> build(proposal));
     }
 
     /** Builds the entry in a new array, because Raft retains it. */
@@ -86,6 +88,7 @@ public final class EntryBuilder {
         }
         if (state.groupLevel() >= FeatureLevels.LEVEL_3) {
             addScriptLimits(proposal);
+            evictions.hiddenLimitsFor(proposal).forEach(writer::add);
         }
         List<Section> databaseSections = evictions.sectionsFor(proposal);
         databaseSections.forEach(writer::add);

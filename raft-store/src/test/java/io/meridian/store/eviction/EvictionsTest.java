@@ -8,6 +8,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.eviction.EvictionPolicy;
@@ -121,6 +122,32 @@ final class EvictionsTest {
                 .isEqualTo(Errors.OUT_OF_MEMORY);
 
         assertThat(has("k")).isTrue();
+    }
+
+    @Test
+    void queueWritesCarryTheSizeAtWhichTheirDatabaseIsOverdrawn() {
+        apply(1, new Section.Genesis(1, 1));
+        apply(2, new Section.FeatureLevel(FeatureLevels.LEVEL_3, "0.3.0"), "SET k " + "x".repeat(50_000));
+        long used = state.read(group -> group.usedBytes(0));
+        CommandBatch publish = new CommandBatch(99, 1);
+        Publish operation = new Publish(List.of(Publication.of(TestQueue.spec("x"))));
+        Batches.write(publish, 0, 0, QueueCommands.lineOf(operation, QueueLimits.INITIAL));
+
+        assertThat(hiddenLimitsOf(client.batch("SET a b"))).isEmpty();
+        assertThat(hiddenLimitsOf(publish)).as("keys can be evicted").containsExactly(125_000L);
+        room.rules(MemoryRules.of(100_000));
+        assertThat(hiddenLimitsOf(publish)).containsExactly(125_000 - used);
+        room.rules(MemoryRules.of(1L << 30));
+        assertThat(hiddenLimitsOf(publish)).isEmpty();
+    }
+
+    private List<Long> hiddenLimitsOf(CommandBatch batch) {
+        Proposal proposal = new Proposal(batcher, List.of());
+        proposal.add(new PendingBatch(batch, NOBODY, System.nanoTime()));
+        return EntryReader.open(builder.build(proposal)).sections().stream()
+                .filter(Section.HiddenLimit.class::isInstance)
+                .map(section -> ((Section.HiddenLimit) section).bytes())
+                .toList();
     }
 
     /** Builds an entry, which is in flight until it is applied. */

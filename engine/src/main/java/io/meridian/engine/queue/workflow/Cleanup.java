@@ -164,11 +164,11 @@ final class Cleanup {
         if (run.invoker().isPresent()) {
             Ending ending = tables.get(WorkflowTables.ENDINGS, key);
             budget -= CHANGE_ROWS;
+            budget -= (long) ending.result().length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
             if (!new Invocations(queue).tryReport(run, run.invoker().get(), ending)) {
                 closeAt(queue, queue.nowMillis() + POSTPONED_MILLIS, new Closing(run.number(), lastMessage));
                 return;
             }
-            budget -= (long) ending.result().length() * WorkflowLimits.ROWS_MAX / WorkflowLimits.SLICE_BYTES;
         }
         tables.remove(WorkflowTables.CLOSING_RUNS, key);
         retireIfUnused(run);

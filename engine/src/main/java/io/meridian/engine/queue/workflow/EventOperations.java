@@ -69,6 +69,7 @@ public final class EventOperations {
                     Run run = new Runs(queue).get(waiter.run());
                     // The log entry accounts for the first copy of the data.
                     new Entries(queue).reserveMessage(run, recipients.isEmpty() ? 0 : data.length());
+                    WorkflowLimits.requireHeadroom(queue);
                     recipients.add(Recipient.of(run, waiter.awaited().deadlineMillis(), result));
                 }
             }
@@ -130,9 +131,11 @@ public final class EventOperations {
         Optional<Waiter> waiter = waits.firstWaiterOf(run, eventId);
         if (waiter.isEmpty()) {
             waits.keep(run, eventId, data);
-            return Recipient.of(run, 0, Optional.empty());
         }
-        return Recipient.of(run, waiter.get().awaited().deadlineMillis(), waits.wake(waiter.get(), Optional.of(data)));
+        Optional<Entry> result = waiter.flatMap(found -> waits.wake(found, Optional.of(data)));
+        WorkflowLimits.requireHeadroom(queue);
+        return Recipient.of(
+                run, waiter.map(found -> found.awaited().deadlineMillis()).orElse(0L), result);
     }
 
     private static void requireRoom(QueueState queue, Bytes data) {

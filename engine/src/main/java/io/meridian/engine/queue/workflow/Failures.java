@@ -57,7 +57,9 @@ final class Failures {
     void fail(Run run, Message message, int retried, DestinationResponse last) {
         runs.end(run, Ending.Outcome.FAILED, Bytes.EMPTY);
         Message source = message.withSpec(MessageSpec.of(run.options().target(), Bytes.EMPTY));
-        DestinationResponse response = queue.isOverdrawn() ? last.excerpt() : last.excerpt(RESPONSE_BYTES_MAX);
+        DestinationResponse whole = last.excerpt(RESPONSE_BYTES_MAX);
+        DestinationResponse response =
+                WorkflowLimits.hasRoomFor(queue, whole.body().length()) ? whole : last.excerpt();
         Failure failure =
                 new Failure(run.number(), queue.nowMillis(), source, retried, response, true, Optional.empty());
         tables.put(WorkflowTables.DEAD, Key.of(failure.millis()).then(run.number()), run.number());

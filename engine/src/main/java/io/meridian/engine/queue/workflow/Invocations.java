@@ -25,7 +25,7 @@ final class Invocations {
     /**
      * Does nothing if the parent has ended, or no longer waits for this child.
      *
-     * @return false if the parent's copy of the result must wait for memory
+     * @return false if the parent's copy of the result must wait for memory; see {@link MemoryWaits}
      */
     boolean tryReport(Run child, Run.Invoker invoker, Ending ending) {
         Optional<Run> parent = runs.findLiveOf(invoker.history());
@@ -34,18 +34,23 @@ final class Invocations {
                 .filter(task -> task.child()
                         .filter(its -> its.number() == child.number())
                         .isPresent());
-        if (waiting.isPresent() && !WorkflowLimits.hasRoomFor(queue, ending.result())) {
-            return false;
+        return waiting.isEmpty()
+                || tryComplete(parent.orElseThrow(), waiting.get().step(), ending);
+    }
+
+    private boolean tryComplete(Run parent, Step step, Ending ending) {
+        long bytes = escapedBytesOf(ending.result());
+        if (bytes > WorkflowLimits.LIST_BYTES_MAX) {
+            entries.overflow(parent, step);
+        } else if (WorkflowLimits.hasRoomFor(queue, bytes)) {
+            complete(parent, step, ending);
+        } else {
+            return !new MemoryWaits(queue).waitOrFail(parent, step.id());
         }
-        waiting.ifPresent(task -> complete(parent.orElseThrow(), task.step(), ending));
         return true;
     }
 
     private void complete(Run parent, Step step, Ending ending) {
-        if (escapedBytesOf(ending.result()) > WorkflowLimits.LIST_BYTES_MAX) {
-            entries.overflow(parent, step);
-            return;
-        }
         Bytes out = new JsonWriter()
                 .open('{')
                 .field("body", ending.result().toString())

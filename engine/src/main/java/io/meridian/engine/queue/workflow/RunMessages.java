@@ -90,7 +90,15 @@ final class RunMessages {
             }
             queue.tables().remove(WorkflowTables.UNSENT, key);
         }
+        new MemoryWaits(queue).end(run);
         return QueueExtension.Admission.SEND;
+    }
+
+    void onPostponedForMemory(Message message) {
+        int step = stepAwaiting(message);
+        if (step != 0) {
+            var _ = new MemoryWaits(queue).waitOrFail(run, step);
+        }
     }
 
     /** About how long the body is that the message gets when it is sent; 0 for none. */
@@ -194,15 +202,25 @@ final class RunMessages {
 
     /** The result of an attempt cannot be refused, and the responses to all calls in flight could take gigabytes. */
     private Attempt withinMemory(Attempt call) {
-        if (!queue.isOverdrawn() || call.response().excerpt().equals(call.response())) {
+        DestinationResponse response = call.response();
+        if (response.excerpt().equals(response) || WorkflowLimits.hasRoomFor(queue, reportBytesOf(response))) {
             return call;
         }
         return new Attempt(
                 call.claim(),
                 call.outcome() == Attempt.Outcome.FATAL ? Attempt.Outcome.FATAL : Attempt.Outcome.RETRYABLE,
                 call.retryDelayMillis(),
-                DestinationResponse.ofError("the response with status "
-                        + call.response().status() + " was discarded: the database is full"));
+                DestinationResponse.ofError("the response with status " + response.status()
+                        + " was discarded: the database has no memory for it"));
+    }
+
+    /** About how much a response adds to its report, in which the body is base64 and the headers may be escaped. */
+    private static long reportBytesOf(DestinationResponse response) {
+        return 4L * Math.ceilDiv(response.body().length(), 3)
+                + response.headers().stream()
+                        .mapToLong(header ->
+                                2L * (header.name().length() + header.value().length()))
+                        .sum();
     }
 
     private Attempt withoutStep(Attempt attempt) {

@@ -3,7 +3,6 @@ package io.meridian.engine.queue.workflow;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.Errors;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.QueueError;
@@ -63,8 +62,8 @@ public final class RunOperations {
             }
             QueueError.requireQuota(
                     "maxMessageSize", result.length(), queue.limits().messageBytes());
-            if (!WorkflowLimits.hasRoomFor(queue, result)) {
-                throw new CommandException(Errors.OUT_OF_MEMORY);
+            if (!WorkflowLimits.hasRoomFor(queue, result.length())) {
+                throw WorkflowLimits.noHeadroom();
             }
             runs.end(run, Ending.Outcome.SUCCESS, result);
             return true;

@@ -132,6 +132,7 @@ final class Runs {
     void end(Run run, Ending.Outcome outcome, Bytes result) {
         Key key = Key.of(run.number());
         tables.remove(WorkflowTables.LIVE, key);
+        tables.remove(WorkflowTables.MEMORY_WAITS, key);
         tables.put(
                 WorkflowTables.ENDINGS,
                 key,

@@ -74,6 +74,7 @@ final class Starts {
         run = run.with(run.options().withTarget(target.withHeaders(Header.merged(target.headers(), type))), false);
         runs.save(run);
         Entry entry = entries.deliver(run, payloadEntry("", given.body(), queue.nowMillis()), 0);
+        WorkflowLimits.requireHeadroom(queue);
         return new Receipt(entry.messageId(), run.url(), false);
     }
 
@@ -128,6 +129,7 @@ final class Starts {
                 run,
                 payloadEntry(
                         receipt.messageId(), given.body(), start.publication().dueMillis(queue.nowMillis())));
+        WorkflowLimits.requireHeadroom(queue);
         return receipt;
     }
 
@@ -193,6 +195,7 @@ final class Starts {
                 var _ = entries.deliver(run, entry, delayMillis);
             }
         }
+        WorkflowLimits.requireHeadroom(queue);
         return run;
     }
 

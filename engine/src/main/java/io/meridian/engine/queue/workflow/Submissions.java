@@ -61,6 +61,7 @@ final class Submissions {
                     }
                     case INVOKE -> invoke(run, submission.step(), child.orElseThrow());
                 };
+        WorkflowLimits.requireHeadroom(queue);
         return new Receipt(messageId, run.url(), false);
     }
 

@@ -94,16 +94,26 @@ final class Waits {
     }
 
     private void timeOutOrPostpone(Waiter waiter) {
-        try {
-            WorkflowLimits.requireMemoryToContinue(queue);
-            entries.reserveMessage(runs.get(waiter.run()), 0);
-        } catch (CommandException _) {
+        Run run = runs.get(waiter.run());
+        if (runs.isLive(run)
+                && !tryReserveTimeout(run)
+                && new MemoryWaits(queue).waitOrFail(run, waiter.step().id())) {
             tables.put(WorkflowTables.OVERDUE_WAITERS, Key.of(waiter.number()), waiter);
             queue.alarms()
                     .move(RELEASE, queue.nowMillis(), QueueAlarms.roundUp(queue.nowMillis() + 1, POSTPONED_MILLIS));
             return;
         }
         var _ = wake(waiter, Optional.empty());
+    }
+
+    private boolean tryReserveTimeout(Run run) {
+        try {
+            WorkflowLimits.requireMemoryToContinue(queue);
+            entries.reserveMessage(run, 0);
+            return true;
+        } catch (CommandException _) {
+            return false;
+        }
     }
 
     /** Gives one overdue waiter its alarm back, and leaves the others to {@link #RELEASE}. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.workflow;
 
-import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.model.DestinationResponse;
 
@@ -34,6 +34,9 @@ public final class WorkflowLimits {
     /** An operation stops adding to its result, or to the memory that it takes, after this many bytes. */
     static final int SLICE_BYTES = 1 << 20;
 
+    /** The headroom that a run's data must leave, for the records of its attempts and of its failure. */
+    private static final int MARGIN_BYTES = 16 << 10;
+
     private WorkflowLimits() {}
 
     /** A full database refuses only new runs. Those that have begun continue until it is far over its limit. */
@@ -43,8 +46,23 @@ public final class WorkflowLimits {
         }
     }
 
+    /**
+     * Refuses a write whose changes so far have left the database overdrawn or nearly so. An overdrawn database
+     * delivers no run, so the data would hold up the run that brought it.
+     */
+    static void requireHeadroom(QueueState queue) {
+        if (queue.headroomBytes() < MARGIN_BYTES) {
+            throw noHeadroom();
+        }
+    }
+
     /** Whether a result may be stored. A small one always may, so that runs can end and free their memory. */
-    static boolean hasRoomFor(QueueState queue, Bytes result) {
-        return result.length() <= DestinationResponse.EXCERPT_BYTES || !queue.isOverdrawn();
+    static boolean hasRoomFor(QueueState queue, long resultBytes) {
+        return resultBytes <= DestinationResponse.EXCERPT_BYTES || resultBytes + MARGIN_BYTES <= queue.headroomBytes();
+    }
+
+    static CommandException noHeadroom() {
+        return new CommandException(
+                FailureKind.OOM.failure("the workflow's data would put the database 25 % above its memory limit."));
     }
 }

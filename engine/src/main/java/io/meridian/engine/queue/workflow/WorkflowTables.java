@@ -79,5 +79,8 @@ final class WorkflowTables {
     /** The waiters whose deadlines passed while the queue was paused, by the waiter's number. */
     static final Table<Waiter> OVERDUE_WAITERS = Table.of(116, Waiter.class);
 
+    /** Since when a live run has waited for memory, by run. */
+    static final Table<Long> MEMORY_WAITS = Table.of(117, Long.class);
+
     private WorkflowTables() {}
 }

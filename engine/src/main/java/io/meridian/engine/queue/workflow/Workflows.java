@@ -37,6 +37,11 @@ public final class Workflows implements QueueExtension {
     }
 
     @Override
+    public void onPostponedForMemory(QueueState queue, StoredMessage stored) {
+        runMessagesOf(queue, stored.spec()).ifPresent(run -> run.onPostponedForMemory(stored.message()));
+    }
+
+    @Override
     public long addedBodyBytes(QueueState queue, StoredMessage stored) {
         return runMessagesOf(queue, stored.spec())
                 .map(RunMessages::addedBodyBytes)

@@ -15,9 +15,12 @@ import io.meridian.engine.queue.model.DestinationResponse;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Target;
+import io.meridian.engine.queue.workflow.model.Ending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** Runs in a database that is at the limit of its memory or of its daily messages. */
@@ -29,6 +32,35 @@ class RunQuotasTest {
 
     private void overdraw() {
         queue.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
+    }
+
+    /** Lets the queue grow by this much before its database is overdrawn. */
+    private void leaveHeadroom(long bytes) {
+        long used = queue.redis.state().databases().hiddenBytes(0);
+        queue.redis.precedeWrites(new Section.HiddenLimit(0, used + bytes));
+    }
+
+    private void passWithoutDeliveries(int minutes) {
+        for (int i = 0; i < minutes; i++) {
+            queue.redis.pass(TimeUnit.MINUTES.toMillis(1));
+            assertThat(runs.drain()).isEmpty();
+        }
+    }
+
+    private void assertFailsAfterAnHour(String... ids) {
+        assertThat(runs.drain()).isEmpty();
+        passWithoutDeliveries(59);
+        assertThat(ids).allSatisfy(id -> assertThat(runs.view(id).ending()).isEmpty());
+
+        passWithoutDeliveries(3);
+        assertThat(ids).allSatisfy(id -> {
+            assertThat(runs.view(id).ending().map(Ending::outcome)).contains(Ending.Outcome.FAILED);
+            assertThat(runs.view(id).failure().orElseThrow().response().error()).contains("waited an hour for memory");
+        });
+    }
+
+    private static void assertLacksHeadroom(ThrowingCallable write) {
+        assertThatThrownBy(write).hasMessageStartingWith("OOM").hasMessageContaining("25 % above its memory limit");
     }
 
     private void freeMemory() {
@@ -218,6 +250,142 @@ class RunQuotasTest {
         queue.respond(runs.next(), 200);
 
         runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void stepThatWouldOverdrawIsRefusedUntilItsRunFails() {
+        Delivery first = runs.begin("a");
+        leaveHeadroom(150_000);
+        runs.result("a", 1, LARGE);
+        runs.succeed(first);
+        Delivery second = runs.next();
+
+        assertLacksHeadroom(() -> runs.result("a", 2, LARGE));
+
+        queue.respond(second, 500);
+        assertThat(runs.view("a").entries()).isEqualTo(2);
+        assertThat(runs.view("a").failure()).isPresent();
+    }
+
+    @Test
+    void batchOfSmallStepsThatWouldOverdrawIsRefused() {
+        var _ = runs.begin("a");
+        leaveHeadroom(50_000);
+
+        assertLacksHeadroom(() -> runs.plan("a", 1, 500));
+        runs.plan("a", 1, 2);
+    }
+
+    @Test
+    void payloadThatWouldOverdrawIsRefused() {
+        queue.respond(runs.begin("dead", options(LARGE)), 500);
+        leaveHeadroom(50_000);
+
+        assertLacksHeadroom(() -> runs.trigger("a", options(LARGE)));
+        assertLacksHeadroom(() -> runs.retry("dead", false));
+        assertThat(runs.begin("a")).isNotNull();
+    }
+
+    @Test
+    void resultThatWouldOverdrawIsRefused() {
+        var _ = runs.begin("a");
+        leaveHeadroom(50_000);
+
+        assertLacksHeadroom(() -> runs.finish("a", LARGE));
+        leaveHeadroom(0);
+        assertThat(runs.finish("a", "small")).isTrue();
+    }
+
+    @Test
+    void eventThatWouldOverdrawIsRefused() {
+        var _ = runs.begin("a");
+        runs.await("a", 1, "event", 60_000);
+        leaveHeadroom(50_000);
+        Bytes large = Bytes.of(LARGE);
+
+        assertLacksHeadroom(() -> queue.run(new EventOperations.NotifyWaiters("event", large, 0)));
+        assertLacksHeadroom(() -> queue.run(new EventOperations.NotifyRun("a", "event", large)));
+        assertLacksHeadroom(() -> queue.run(new EventOperations.NotifyRun("a", "later", large)));
+        assertThat(queue.run(new EventOperations.ListWaiters("event"))).hasSize(1);
+    }
+
+    @Test
+    void responseToACallThatWouldOverdrawFailsTheAttempt() {
+        Delivery first = runs.begin("a");
+        runs.call("a", 1, 0);
+        runs.succeed(first);
+        Delivery call = runs.next();
+        // Enough for the body, but not for its base64.
+        leaveHeadroom(125_000);
+
+        queue.respond(call, new DestinationResponse(200, List.of(), Bytes.of(LARGE), ""));
+
+        assertThat(runs.next().body().get().length()).isLessThan(DestinationResponse.EXCERPT_BYTES);
+    }
+
+    @Test
+    void responseThatFailsARunIsCutIfItWouldOverdraw() {
+        Delivery first = runs.begin("a");
+        leaveHeadroom(50_000);
+
+        queue.respond(first, new DestinationResponse(500, List.of(), Bytes.of(LARGE), ""));
+
+        assertThat(runs.view("a").failure().orElseThrow().response().body().length())
+                .isEqualTo(DestinationResponse.EXCERPT_BYTES);
+    }
+
+    @Test
+    void parentFailsWhenItsChildsResultHasWaitedAnHour() {
+        Delivery child = invoke("parent", "child");
+        leaveHeadroom(150_000);
+        runs.finish("child", LARGE);
+        runs.succeed(child);
+
+        assertFailsAfterAnHour("parent");
+        runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void runFailsWhenItsDeliveryHasWaitedAnHourAndCanBeResumed() {
+        runs.trigger("a", options(""));
+        overdraw();
+
+        assertFailsAfterAnHour("a");
+
+        freeMemory();
+        String resumed = runs.retry("a", true);
+        Delivery delivery = runs.next();
+        runs.finish(resumed, "");
+        runs.succeed(delivery);
+        runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void runsFailWhenTheirTimeoutsHaveWaitedAnHour() {
+        for (String id : List.of("a", "b")) {
+            Delivery first = runs.begin(id);
+            runs.await(id, 1, "event", 1_000);
+            runs.succeed(first);
+        }
+        overdraw();
+        queue.redis.pass(1_000);
+
+        assertFailsAfterAnHour("a", "b");
+        runs.assertExpiresCompletely();
+    }
+
+    @Test
+    void deliveryRestartsTheHour() {
+        runs.trigger("a", options(""));
+        overdraw();
+        passWithoutDeliveries(50);
+        freeMemory();
+        Delivery first = runs.next();
+        runs.result("a", 1, "");
+        overdraw();
+        runs.succeed(first);
+
+        assertFailsAfterAnHour("a");
     }
 
     @Test
