@@ -203,6 +203,8 @@ final class QueueRelocationIT {
                 String publish = "QUEUE.PUBLISH " + receiver.url("/hook") + " over-resp DELAY 1h";
                 old.delete("/v2/messages/" + client.run(publish)).ok();
                 client.pipeline(List.of("MULTI", "SET order 1", publish, "EXEC"));
+                String script = "EVAL return(redis.call('queue.publish',ARGV[1],'scripted','DELAY','1h')) 0 ";
+                assertThat(client.run(script + receiver.url("/hook"))).contains("msg_");
             }
             publishForLater(old, "repeated");
             publishForLater(old, "repeated");

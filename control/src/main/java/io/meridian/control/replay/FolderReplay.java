@@ -5,7 +5,9 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.family.queue.LostCancels;
 import io.meridian.engine.family.queue.LostOperations;
+import io.meridian.engine.queue.model.QueueError;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWrite;
@@ -169,6 +171,7 @@ final class FolderReplay {
                 BatchSender.errorIn(reply)
                         .ifPresent(error -> tally.recordError(
                                 "write " + done.number() + " (" + nameOf(done.write()) + "): " + error.line()));
+                recordUnmatchedCancels(done, reply, tally);
                 replayed.recordReplayed(LostFolder.counterOf(done.write()), done.number());
             }
             try {
@@ -179,6 +182,16 @@ final class FolderReplay {
             progress.run();
         }
         own.bytes = 0;
+    }
+
+    private static void recordUnmatchedCancels(Numbered done, Reply reply, ReplayCounts tally) {
+        if (reply instanceof Reply.Array all) {
+            for (Reply item : all.items()) {
+                if (item instanceof Reply.Failure error && LostCancels.isUnmatched(error)) {
+                    tally.unmatchedCancels.add("write " + done.number() + ": " + QueueError.reasonOf(error));
+                }
+            }
+        }
     }
 
     private String nameOf(LostWrite write) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.replay;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -29,6 +31,9 @@ final class ReplayCounts {
     String firstError = "";
     /** How many pending commands there are of each name. */
     final Map<String, Long> commands = new TreeMap<>();
+
+    /** The errors that say that a canceled message may be sent. Each needs the operator's action. */
+    final List<String> unmatchedCancels = new ArrayList<>();
 
     void recordError(String what) {
         if (errors++ == 0) {

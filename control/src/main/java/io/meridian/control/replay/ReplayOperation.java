@@ -222,6 +222,7 @@ public final class ReplayOperation implements Operation, AutoCloseable {
             lines.subList(DATABASE_LINES_MAX, lines.size()).clear();
             lines.add("and " + omitted + " more such lines: select a database with --database");
         }
+        lines.addAll(unmatchedCancelsOf(folders));
         long watched = sum(folders, tally -> tally.skipped);
         if (watched > 0) {
             lines.add(watched + " transactions with WATCH are skipped: --include-watched replays them without "
@@ -243,6 +244,23 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         lines.addAll(warnings);
         lines.add(summary);
         return new Outcome(state, String.join("\n", lines)).with(table);
+    }
+
+    private List<String> unmatchedCancelsOf(List<FolderReplay> folders) {
+        List<String> lines = new ArrayList<>();
+        for (FolderReplay folder : folders) {
+            folder.tallies()
+                    .forEach((id, tally) -> tally.unmatchedCancels.forEach(
+                            error -> lines.add(nameOf(id).orElse(id.toString()) + ": " + error)));
+        }
+        if (lines.size() > DATABASE_LINES_MAX) {
+            List<String> omitted = lines.subList(DATABASE_LINES_MAX, lines.size());
+            omitted.forEach(line -> LOG.warn("replay of lost writes: {}", line));
+            String note = "and " + omitted.size() + " more such cancels, which are in the node's log";
+            omitted.clear();
+            lines.add(note);
+        }
+        return lines;
     }
 
     private static String listOf(Map<String, Long> commands) {

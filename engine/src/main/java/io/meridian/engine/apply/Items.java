@@ -8,6 +8,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
@@ -145,8 +146,9 @@ final class Items {
         keys.scriptWork().chargeUnits(keys.workUnits() - unitsBefore);
         keys.scriptWork().endItem();
         if (outcomes != null) {
-            outcomes.endItem(reply);
+            outcomes.endItem(reply, keys.published());
         }
+        keys.published().clear();
         return reply;
     }
 
@@ -182,7 +184,7 @@ final class Items {
         // Check this first: a retry must get its original reply, even if a new request would be rejected now.
         Reply known = idempotent == null ? null : replyToRetry(idempotent, database, at);
         if (known != null) {
-            return known;
+            return withoutAddedSteps(known, transaction);
         }
         if (!executor.admits(transaction, database, at, isFull)) {
             return ABORTED_WITHOUT_MEMORY;
@@ -195,6 +197,7 @@ final class Items {
             return ScriptBudget.EXHAUSTED;
         }
         Reply refusal = rehearsal.refusalOf(transaction, database, at);
+        keys.published().clear(); // the rehearsal has undone its messages
         if (refusal != null) {
             return refusal;
         }
@@ -207,6 +210,16 @@ final class Items {
             }
         }
         return reply;
+    }
+
+    /** A replay of lost writes may have appended commands to a request, which its client does not know of. */
+    private Reply withoutAddedSteps(Reply kept, Transaction retry) {
+        int count = retry.commands().size();
+        return keys.featureLevel() >= FeatureLevels.LEVEL_3
+                        && kept instanceof Reply.Array all
+                        && all.items().size() > count
+                ? new Reply.Array(all.items().subList(0, count))
+                : kept;
     }
 
     /**

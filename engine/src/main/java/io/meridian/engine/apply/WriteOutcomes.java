@@ -2,6 +2,7 @@
 package io.meridian.engine.apply;
 
 import io.meridian.engine.Reply;
+import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.report.ScriptReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,9 @@ public final class WriteOutcomes {
      * The outcome of one command or transaction.
      *
      * @param hasPartialFailure whether a script in it failed after writing, which keeps those writes
+     * @param published what it has published to the queue, in order
      */
-    public record Outcome(Reply reply, boolean hasPartialFailure) {
+    public record Outcome(Reply reply, boolean hasPartialFailure, List<Publication.Result> published) {
         /** Whether a single command certainly changed no key. */
         public boolean isRefused() {
             return isRefusal(reply);
@@ -50,8 +52,8 @@ public final class WriteOutcomes {
         return reply;
     }
 
-    void endItem(Reply reply) {
-        outcomes.add(new Outcome(ScriptReport.removedFrom(reply), hasPartialFailure));
+    void endItem(Reply reply, List<Publication.Result> published) {
+        outcomes.add(new Outcome(ScriptReport.removedFrom(reply), hasPartialFailure, List.copyOf(published)));
         hasPartialFailure = false;
     }
 

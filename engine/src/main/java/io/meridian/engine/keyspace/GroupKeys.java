@@ -21,9 +21,11 @@ import io.meridian.engine.notify.KeyEvent;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
+import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -74,6 +76,7 @@ public final class GroupKeys {
     private final ScriptBudget scriptWork = new ScriptBudget();
     private final Function<Effects.Name, @Nullable Value> valueOf = this::valueOf;
     private final ActiveExpiry activeExpiry = new ActiveExpiry(this);
+    private final List<Publication.Result> published = new ArrayList<>();
 
     /** The state that all numbered databases of a group share. */
     record Common(SipHash hash, RemovalHistory removals, AccessClock useClock, InPlaceChanges inPlace) {}
@@ -261,6 +264,11 @@ public final class GroupKeys {
             scriptWork.beginItem();
         }
         readers.beforeWrite(database);
+    }
+
+    /** What the running item has published to the queue. The caller that applies the item clears it. */
+    public List<Publication.Result> published() {
+        return published;
     }
 
     /** Records what the finished command, transaction or script appended to watched streams. */

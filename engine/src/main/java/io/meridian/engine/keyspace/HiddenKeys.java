@@ -7,11 +7,13 @@ import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
+import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keyspace for one command. Its keys never expire, and cause no keyspace notifications. */
@@ -126,6 +128,12 @@ final class HiddenKeys implements MeteredKeyspace {
     public long ownMessagesPerDay() {
         DatabaseCopy copy = group.auxiliary().databases().find(view.database);
         return copy == null ? 0 : copy.messagesPerDay();
+    }
+
+    @Override
+    public List<Publication.Result> published() {
+        requireMutation();
+        return group.published();
     }
 
     @Override

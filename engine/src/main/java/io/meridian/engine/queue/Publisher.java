@@ -41,6 +41,12 @@ public final class Publisher {
 
     /** Publishes to a URL, or to each endpoint of a group. The caller checks the memory. */
     public List<Receipt> publish(Publication publication) {
+        List<Receipt> receipts = publishToAll(publication);
+        queue.recordPublished(new Publication.Result(publication.spec().target().url(), receipts));
+        return receipts;
+    }
+
+    private List<Receipt> publishToAll(Publication publication) {
         MessageSpec spec = publication.spec();
         if (!spec.target().namesGroup()) {
             return List.of(publishOnce(publication, ""));

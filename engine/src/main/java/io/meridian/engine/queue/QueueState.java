@@ -7,6 +7,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.DueTick;
+import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.usage.QueueUsage;
@@ -27,6 +28,7 @@ public final class QueueState {
     private final long nowMillis;
     private final QueueAlarms alarms;
     private final List<DueTick> dueTicks = new ArrayList<>();
+    private final List<Publication.Result> published = new ArrayList<>();
     private Totals totals;
     private boolean waivesSharedQuotas;
 
@@ -65,6 +67,7 @@ public final class QueueState {
             extensions.forEach(extension -> extension.afterWrite(this));
             totals.save();
             keys.setUsage(totals.usage());
+            keys.published().addAll(published);
             return result;
         } catch (RuntimeException failed) {
             tables.rollBack();
@@ -91,6 +94,15 @@ public final class QueueState {
             totals = new Totals(tables, nowMillis, usage);
             throw refused;
         }
+    }
+
+    void recordPublished(Publication.Result result) {
+        published.add(result);
+    }
+
+    /** What the earlier commands of this write's transaction have published, including those of its scripts. */
+    public List<Publication.Result> publishedEarlier() {
+        return keys.published();
     }
 
     public long nowMillis() {

@@ -2,6 +2,8 @@
 package io.meridian.engine.usage;
 
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.queue.model.Publication;
+import java.util.List;
 
 /** A database's hidden keys, with the usage and the quota of the queue that is stored in them. */
 public interface MeteredKeyspace extends HiddenKeyspace {
@@ -12,4 +14,7 @@ public interface MeteredKeyspace extends HiddenKeyspace {
 
     /** See {@link io.meridian.engine.database.DatabaseCopy#messagesPerDay}; 0 for a configured database. */
     long ownMessagesPerDay();
+
+    /** What the running command, transaction or script has published so far. Only a mutation may use or extend it. */
+    List<Publication.Result> published();
 }

@@ -2,11 +2,14 @@
 package io.meridian.store.lost;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Reply;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostCancels;
 import io.meridian.engine.family.queue.LostOperations;
+import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.model.Receipt;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,79 +23,91 @@ import java.util.Set;
 final class CancelScan {
     private record MessageId(int database, String id) {}
 
-    /** A command that has published a message which some cancel names. */
-    private record Candidate(
-            int command, int database, boolean isOperation, List<LostCancels.Published> named, int messages) {}
+    /** A write that has published a message which some cancel names, or whose own cancel could not be traced. */
+    private record Candidate(int command, int database, List<Publication.Result> published, List<String> untraced) {}
 
+    private final CommandTable commands;
     // Known in advance, so that the other messages need not be remembered.
     private final Set<MessageId> named = new HashSet<>();
+    private final Set<MessageId> traced = new HashSet<>();
     private final Set<MessageId> canceled = new HashSet<>();
+    // The databases in which a write with an unknown outcome may have published.
+    private final Set<Integer> uncertain = new HashSet<>();
     private final List<Candidate> candidates = new ArrayList<>();
     private int next;
 
-    void preview(LostWrite write) {
-        write.commands().forEach(command -> addIds(write, command.args(), named));
+    CancelScan(CommandTable commands) {
+        this.commands = commands;
     }
 
-    private static void addIds(LostWrite write, Args line, Set<MessageId> to) {
-        LostCancels.idsCanceledBy(line).forEach(id -> to.add(new MessageId(write.database(), id)));
+    void preview(LostWrite write) {
+        idsCanceledBy(write, Optional.empty()).forEach(named::add);
     }
 
     void add(LostWrite write, Optional<Outcome> outcome) {
         if (named.isEmpty()) {
             return;
         }
+        int database = write.database();
+        if (outcome.isEmpty() && write.commands().stream().anyMatch(command -> mayPublish(command.args()))) {
+            uncertain.add(database);
+        }
+        List<Publication.Result> published = outcome.map(Outcome::published).orElse(List.of());
+        boolean isNamed = trace(database, published);
+        List<MessageId> ids = idsCanceledBy(write, outcome);
+        canceled.addAll(ids);
+        List<String> untraced = ids.stream()
+                .filter(id -> uncertain.contains(database) && !traced.contains(id))
+                .map(MessageId::id)
+                .toList();
+        if (isNamed || !untraced.isEmpty()) {
+            candidates.add(new Candidate(next, database, published, untraced));
+        }
+        next += write.commands().size();
+    }
+
+    private boolean mayPublish(Args line) {
+        return LostOperations.publishes(line)
+                || commands.requireAgain(line).spec().has(Flag.RUNS_COMMANDS);
+    }
+
+    /** Returns whether a cancel names one of these messages. */
+    private boolean trace(int database, List<Publication.Result> published) {
+        boolean isNamed = false;
+        for (Publication.Result result : published) {
+            for (Receipt receipt : result.receipts()) {
+                MessageId id = new MessageId(database, receipt.messageId());
+                isNamed |= named.contains(id);
+                if (named.contains(id) && !receipt.isDuplicate()) {
+                    traced.add(id);
+                }
+            }
+        }
+        return isNamed;
+    }
+
+    private static List<MessageId> idsCanceledBy(LostWrite write, Optional<Outcome> outcome) {
+        List<MessageId> ids = new ArrayList<>();
         List<Transaction.Step> steps = write.content().commands();
         for (int step = 0; step < steps.size(); step++) {
-            if (steps.get(step) instanceof Transaction.Queued command) {
-                if (outcome.isEmpty() || !outcome.get().isRefused(step)) {
-                    addIds(write, command.args(), canceled);
-                }
-                if (outcome.isPresent()) {
-                    addPublished(
-                            write, command.args(), replyOf(write, outcome.get().reply(), step));
-                }
-                next++;
+            if (steps.get(step) instanceof Transaction.Queued command
+                    && (outcome.isEmpty() || !outcome.get().isRefused(step))) {
+                LostCancels.idsCanceledBy(command.args()).forEach(id -> ids.add(new MessageId(write.database(), id)));
             }
         }
+        return ids;
     }
 
-    private static Reply replyOf(LostWrite write, Reply whole, int step) {
-        return write.isTransaction()
-                        && whole instanceof Reply.Array all
-                        && step < all.items().size()
-                ? all.items().get(step)
-                : whole;
-    }
-
-    private void addPublished(LostWrite write, Args line, Reply reply) {
-        List<LostCancels.Published> all = LostCancels.publishedBy(line, reply);
-        List<LostCancels.Published> own = among(named, write.database(), all);
-        if (!own.isEmpty()) {
-            candidates.add(new Candidate(next, write.database(), LostOperations.isOperation(line), own, all.size()));
-        }
-    }
-
-    private static List<LostCancels.Published> among(
-            Set<MessageId> ids, int database, List<LostCancels.Published> messages) {
-        return messages.stream()
-                .filter(message -> ids.contains(new MessageId(database, message.id())))
-                .toList();
-    }
-
-    /** Adds the findings. A QUEUE.PUBLISH counts as refused if all its messages are canceled. */
+    /** Adds the findings. */
     Refusals addTo(Refusals found) {
-        List<Refusals.Canceled> batches = new ArrayList<>();
+        List<Refusals.Canceled> all = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            List<LostCancels.Place> places = among(canceled, candidate.database, candidate.named).stream()
-                    .map(LostCancels.Published::place)
-                    .toList();
-            if (candidate.isOperation && !places.isEmpty()) {
-                batches.add(new Refusals.Canceled(candidate.command, places));
-            } else if (places.size() == candidate.messages) {
-                found.refused().set(candidate.command);
+            List<LostCancels.CancelPublished> cancels = LostCancels.cancelsOf(
+                    candidate.published, id -> canceled.contains(new MessageId(candidate.database, id)));
+            if (!cancels.isEmpty() || !candidate.untraced.isEmpty()) {
+                all.add(new Refusals.Canceled(candidate.command, cancels, candidate.untraced));
             }
         }
-        return new Refusals(found.refused(), found.loads(), batches, found.unknown(), found.whyUnknown());
+        return new Refusals(found.refused(), found.loads(), all, found.unknown(), found.whyUnknown());
     }
 }

@@ -153,7 +153,15 @@ public record LostFolder(Path path) {
                 ? Optional.empty()
                 : Optional.of("the outcome of " + best.unknown() + " writes is unknown (" + best.whyUnknown()
                         + "): one that the old group refused may be replayed as well as its retry."
-                        + " Of these, only an EVALSHA that was repeated with the script's text is skipped");
+                        + " Of these, only an EVALSHA that was repeated with the script's text is skipped"
+                        + warningOfUntraced(best.untraced()));
+    }
+
+    private static String warningOfUntraced(long messages) {
+        return messages == 0
+                ? ""
+                : ". They may publish " + messages + " canceled messages again: pause the queue before the replay,"
+                        + " and cancel those messages before you resume it";
     }
 
     /** A node exits when its heap is exhausted, so a check that did not finish must not be repeated at each start. */
@@ -175,7 +183,7 @@ public record LostFolder(Path path) {
     private Refusals scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
             RefusalScan scan = new RefusalScan();
-            CancelScan cancels = new CancelScan();
+            CancelScan cancels = new CancelScan(commands);
             this.<IOException>readLogged(commands, (write, _) -> cancels.preview(write));
             this.<IOException>readLogged(commands, (write, index) -> {
                 Optional<Outcome> outcome = replica.outcomeOf(write, index);

@@ -19,14 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The commands of a folder that the old group refused. Commands are numbered from 0, across all writes of the folder.
  *
  * @param loads the refused EVALs whose script a later EVALSHA needs
- *
- * @param canceled the operations of the queue whose messages were canceled afterwards
+ * @param canceled the writes whose messages were canceled afterwards, and the cancels that could not be traced
  * @param unknown the number of writes whose outcome was not found
  */
 record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unknown, String whyUnknown) {
@@ -34,8 +32,22 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
     private static final Transaction.Step PLACEHOLDER =
             new Transaction.Refused(new Reply.Failure("ERR this command was refused before a fail-over"));
 
-    /** A command, and which of its messages were canceled. */
-    record Canceled(int command, List<LostCancels.Place> places) {}
+    /**
+     * What the replay appends to a write.
+     *
+     * @param command the write's first
+     * @param untraced the ids that it cancels, and that a write with an unknown outcome may have published
+     */
+    record Canceled(int command, List<LostCancels.CancelPublished> cancels, List<String> untraced) {
+        List<Args> lines() {
+            List<Args> lines = new ArrayList<>();
+            cancels.forEach(cancel -> lines.add(LostCancels.lineOf(cancel)));
+            if (!untraced.isEmpty()) {
+                lines.add(LostCancels.lineOf(new LostCancels.CheckCanceled(untraced)));
+            }
+            return lines;
+        }
+    }
 
     private record StoredCancels(List<Canceled> all) {}
 
@@ -91,6 +103,11 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
         return new Refusals(refused, loads, canceled, unknown, why);
     }
 
+    /** How many canceled messages a write with an unknown outcome may have published. */
+    long untraced() {
+        return canceled.stream().mapToLong(one -> one.untraced.size()).sum();
+    }
+
     static String encoded(BitSet bits) {
         return Base64.getEncoder().withoutPadding().encodeToString(bits.toByteArray());
     }
@@ -105,18 +122,18 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
      */
     UnaryOperator<LostWrite> filter() {
         int[] next = {0};
-        Map<Integer, List<LostCancels.Place>> places =
-                canceled.stream().collect(Collectors.toMap(Canceled::command, Canceled::places));
+        Map<Integer, List<Args>> added =
+                canceled.stream().collect(Collectors.toMap(Canceled::command, Canceled::lines));
         return write -> {
             int first = next[0];
             next[0] += write.commands().size();
-            boolean isIntact = refused.get(first, next[0]).isEmpty()
-                    && IntStream.range(first, next[0]).noneMatch(places::containsKey);
-            return isIntact ? write : remainderOf(write, first, places);
+            List<Args> own = added.getOrDefault(first, List.of());
+            boolean isIntact = refused.get(first, next[0]).isEmpty() && own.isEmpty();
+            return isIntact ? write : remainderOf(write, first, own);
         };
     }
 
-    private LostWrite remainderOf(LostWrite write, int first, Map<Integer, List<LostCancels.Place>> places) {
+    private LostWrite remainderOf(LostWrite write, int first, List<Args> added) {
         Transaction original = write.content();
         List<Transaction.Step> steps = new ArrayList<>();
         int number = first;
@@ -125,10 +142,7 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
                 steps.add(step);
                 continue;
             }
-            List<LostCancels.Place> own = places.get(number);
-            if (own != null) {
-                steps.add(new Transaction.Queued(command.number(), LostCancels.canceling(command.args(), own)));
-            } else if (!refused.get(number)) {
+            if (!refused.get(number)) {
                 steps.add(command);
             } else if (loads.get(number)) {
                 Bytes text = command.args().bytesAt(1);
@@ -140,6 +154,7 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
             }
             number++;
         }
+        added.forEach(line -> steps.add(new Transaction.Queued(0, line)));
         // A request that was refused entirely did not use up its idempotency key.
         boolean hasRun = refused.nextClearBit(first) < number;
         return new LostWrite(

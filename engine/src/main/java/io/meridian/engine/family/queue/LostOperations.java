@@ -36,7 +36,8 @@ import java.util.stream.Stream;
 public final class LostOperations {
     private static final Set<String> REPLAYED = namesOf(
             Publish.class,
-            LostCancels.PublishAndCancel.class,
+            LostCancels.CancelPublished.class,
+            LostCancels.CheckCanceled.class,
             MessageOperations.CancelMessages.class,
             ScheduleOperations.PutSchedule.class,
             ScheduleOperations.DeleteSchedule.class,
@@ -68,6 +69,9 @@ public final class LostOperations {
             RestoreOperations.PauseRestored.class,
             RunOperations.SubmitStep.class,
             RunOperations.FinishRun.class);
+
+    private static final Set<String> PUBLISHING =
+            namesOf(Publish.class, WorkflowBatches.PublishStarts.class, RunOperations.TriggerRuns.class);
 
     private LostOperations() {}
 
@@ -122,7 +126,12 @@ public final class LostOperations {
         return isOperation(line) && REPLAYED.contains(line.textAt(2));
     }
 
-    /** Names such a command for an operator. */
+    /** Whether a kept command publishes messages, other than through a script. */
+    public static boolean publishes(Args line) {
+        return line.isWord(0, "QUEUE.PUBLISH") || (isOperation(line) && PUBLISHING.contains(line.textAt(2)));
+    }
+
+    /** Names a replayed operation for an operator. */
     public static String nameOf(Args line) {
         return line.textAt(2).equals(Unreplayable.class.getSimpleName())
                 ? "QUEUE "

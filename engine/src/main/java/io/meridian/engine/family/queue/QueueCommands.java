@@ -115,14 +115,16 @@ public final class QueueCommands {
     }
 
     private static <R> Reply apply(QueueOperation<R> operation, Keyspace keys, QueueLimits limits) {
-        // Refusing a Sync would let its lease expire.
-        if (!(operation instanceof Sync) && keys.hiddenKeys().isOutOfTime()) {
+        // Refusing a Sync would let its lease expire, and refusing a replay's cancel would send its message.
+        if (!(operation instanceof Sync || operation instanceof LostCancels.CancelPublished)
+                && keys.hiddenKeys().isOutOfTime()) {
             return ScriptBudget.EXHAUSTED;
         }
         QueueState queue = stateOf(keys);
         R result;
         try {
-            result = queue.apply(operation, Optional.of(limits));
+            result =
+                    queue.apply(operation, LostCancels.hasNoLimits(operation) ? Optional.empty() : Optional.of(limits));
         } catch (CommandException | CorruptBytesException failed) {
             if (queue.isFull()) {
                 // A full database drops its log. Only a write that succeeds sets the alarm for that.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue.model;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -59,4 +60,11 @@ public record Publication(
                 ? this
                 : new Publication(spec, delayMillis, notBeforeMillis, Optional.of(fallback));
     }
+
+    /**
+     * What a publication has led to.
+     *
+     * @param destination its URL, or the name of its URL group
+     */
+    public record Result(String destination, List<Receipt> receipts) {}
 }
