@@ -114,7 +114,7 @@ public final class RouterSession implements Session {
                 node.scriptCache(),
                 node.counters(),
                 node.monitors(),
-                node.quotas()::servesQueue,
+                quota,
                 this::deniedInScript);
         this.recorder =
                 new CommandRecorder(client, quota, scripts, loopContext.timing(), node.counters(), node.monitors());

@@ -194,7 +194,11 @@ public class ReadExecution implements Execution {
                     .filter(known -> known.spec().accepts(line.count(), keys.featureLevel()))
                     .orElseThrow(() -> new CommandException(NOT_IMPORTED));
             Spec spec = command.spec();
-            if (spec.family() == Family.MERIDIAN || spec.has(Flag.ADMIN) || spec.has(Flag.RUNS_COMMANDS)) {
+            // An imported message would escape the node's queue settings.
+            if (spec.family() == Family.MERIDIAN
+                    || spec.family() == Family.QUEUE
+                    || spec.has(Flag.ADMIN)
+                    || spec.has(Flag.RUNS_COMMANDS)) {
                 return NOT_IMPORTED;
             }
             spec.checkNames(line, Spec.NAME_BYTES_MAX);
@@ -240,7 +244,7 @@ public class ReadExecution implements Execution {
         }
         command.spec().checkNames(line, Spec.NAME_BYTES_MAX);
         if (observer != null) {
-            observer.admit(command.spec());
+            observer.admit(command.spec(), line);
         }
         denial(command.spec(), line).ifPresent(denied -> {
             if (observer != null) {

@@ -84,8 +84,8 @@ public interface Execution {
 
     /** Observes a script's commands. Command lines are valid only during the callback. */
     interface Observer {
-        /** Throws if the calling node does not offer a command. */
-        void admit(Spec command);
+        /** Throws if the calling node does not offer a command; otherwise attaches what that node would have. */
+        void admit(Spec command, Args line);
 
         void ran(Command command, int number, Args line, Reply reply);
 

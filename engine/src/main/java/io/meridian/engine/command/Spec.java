@@ -165,6 +165,11 @@ public final class Spec {
         return !addsNothing && changesKeys && family() != Family.SCRIPTING && !has(Flag.COUNTS_SUBSCRIBERS);
     }
 
+    /** Whether the receiving node attaches the quotas of the database's queue to the command. */
+    public boolean needsQueueLimits() {
+        return family() == Family.QUEUE && has(Flag.WRITE);
+    }
+
     /** The keyspace event for the keys that the command changes, unless it sets another one while running. */
     public KeyEvent event() {
         return event;

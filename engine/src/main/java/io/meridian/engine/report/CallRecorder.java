@@ -56,9 +56,12 @@ public final class CallRecorder implements Execution.Observer {
     }
 
     @Override
-    public void admit(Spec command) {
+    public void admit(Spec command, Args line) {
         if (request.isQueueOff() && command.family() == Family.QUEUE) {
             throw new CommandException(Errors.QUEUE_OFF);
+        }
+        if (command.needsQueueLimits()) {
+            line.attach(request.queueLimits());
         }
     }
 

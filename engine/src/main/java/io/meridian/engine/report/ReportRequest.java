@@ -11,7 +11,7 @@ import java.util.Optional;
  * Needs feature level 2.
  *
  * <pre>
- * attachment = 0:u8 0:u8 flags:u8 position:varint rights:bytes
+ * attachment = 0:u8 0:u8 flags:u8 position:varint rights:bytes queueLimits:bytes?
  * </pre>
  *
  * Encoded rights never start with two zeros, which would mean a user with no name and no selector.
@@ -20,29 +20,39 @@ import java.util.Optional;
  * @param wantsLines whether to report each command line, for MONITOR
  * @param position the client node's position in its sequence of key changes; opaque to other nodes
  * @param isQueueOff whether the script may not use the queue. Versions that ignore it do not know its commands
+ * @param queueLimits the encoded quotas for the messages that the script publishes, or empty. They come last, where
+ *     versions without the queue ignore them
  */
-public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position, boolean isQueueOff) {
+public record ReportRequest(
+        boolean wantsKeys, boolean wantsLines, long position, boolean isQueueOff, Bytes queueLimits) {
     private static final int PREFIX_BYTES = 2;
     private static final int KEYS = 1;
     private static final int LINES = 2;
     private static final int QUEUE_OFF = 4;
-    // What most scripts carry: a request for the call counts alone, from a user who may do everything.
-    private static final Bytes COUNTS_ONLY = new ReportRequest(false, false, 0, false).encode(Bytes.EMPTY);
+    private static final int QUEUE_LIMITS = 8;
+    // What most read-only scripts carry: a request for the call counts alone, from a user who may do everything.
+    private static final Bytes COUNTS_ONLY = new ReportRequest(false, false, 0, false, Bytes.EMPTY).encode(Bytes.EMPTY);
 
     /** Encodes this request together with the caller's rights. */
     public Bytes attachment(Bytes rights) {
-        return wantsKeys || wantsLines || position != 0 || isQueueOff || !rights.isEmpty()
+        return wantsKeys || wantsLines || position != 0 || isQueueOff || !queueLimits.isEmpty() || !rights.isEmpty()
                 ? encode(rights)
                 : COUNTS_ONLY;
     }
 
     private Bytes encode(Bytes rights) {
-        ByteWriter out = new ByteWriter(16 + rights.length());
+        ByteWriter out = new ByteWriter(16 + rights.length() + queueLimits.length());
         out.u8(0);
         out.u8(0);
-        out.u8((wantsKeys ? KEYS : 0) | (wantsLines ? LINES : 0) | (isQueueOff ? QUEUE_OFF : 0));
+        out.u8((wantsKeys ? KEYS : 0)
+                | (wantsLines ? LINES : 0)
+                | (isQueueOff ? QUEUE_OFF : 0)
+                | (queueLimits.isEmpty() ? 0 : QUEUE_LIMITS));
         out.varint(position);
         out.bytes(rights);
+        if (!queueLimits.isEmpty()) {
+            out.bytes(queueLimits);
+        }
         return out.toBytes();
     }
 
@@ -57,7 +67,9 @@ public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position
             return attachment;
         }
         ByteReader in = new ByteReader(attachment);
-        var _ = read(in);
+        var _ = in.take(PREFIX_BYTES);
+        var _ = in.u8();
+        var _ = in.varint();
         return in.bytes();
     }
 
@@ -68,6 +80,10 @@ public record ReportRequest(boolean wantsKeys, boolean wantsLines, long position
     private static ReportRequest read(ByteReader in) {
         var _ = in.take(PREFIX_BYTES);
         int flags = in.u8();
-        return new ReportRequest((flags & KEYS) != 0, (flags & LINES) != 0, in.varint(), (flags & QUEUE_OFF) != 0);
+        long position = in.varint();
+        var _ = in.take(in.count()); // the rights
+        Bytes queueLimits = (flags & QUEUE_LIMITS) != 0 ? in.bytes() : Bytes.EMPTY;
+        return new ReportRequest(
+                (flags & KEYS) != 0, (flags & LINES) != 0, position, (flags & QUEUE_OFF) != 0, queueLimits);
     }
 }

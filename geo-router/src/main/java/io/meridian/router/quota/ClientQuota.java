@@ -2,11 +2,14 @@
 package io.meridian.router.quota;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Family;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientContext;
@@ -15,6 +18,7 @@ import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.stats.LoopTraffic;
 import io.meridian.router.stats.Traffic;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +48,9 @@ public final class ClientQuota {
     // Whether the offered command waits for the time budget, and since when.
     private boolean isThrottled;
     private long throttledNanos;
+    // The queue's quotas as they were last encoded.
+    private Optional<QueueLimits> queueLimits = Optional.empty();
+    private Bytes encodedQueueLimits = Bytes.EMPTY;
 
     public ClientQuota(ClientContext client, Quotas quotas, LoopTraffic loopTraffic) {
         this.context = client.node();
@@ -83,6 +90,24 @@ public final class ClientQuota {
 
     public Traffic traffic() {
         return traffic;
+    }
+
+    public boolean servesQueue() {
+        return quotas.servesQueue();
+    }
+
+    /**
+     * The current quotas of the database's queue, encoded for a command that may publish. They travel in the log,
+     * because replicas may be configured differently. Empty if the command cannot publish anyway.
+     */
+    public Bytes queueLimits() {
+        Optional<QueueLimits> current = servesQueue() ? quotas.queueLimitsOf(database) : Optional.empty();
+        if (!current.equals(queueLimits)) {
+            queueLimits = current;
+            encodedQueueLimits =
+                    current.map(Codec.of(QueueLimits.class)::encode).orElse(Bytes.EMPTY);
+        }
+        return encodedQueueLimits;
     }
 
     /** The maximum reply size under the database's quota. */

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.quota;
 
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.NodeContext;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 
 /** The quotas of the active databases on this node, and the time budgets. Safe for any thread. */
@@ -19,6 +23,7 @@ public final class Quotas {
     // The commands per second of the databases that have used up their monthly budgets, active or not.
     private final Map<Integer, Integer> throttles = new ConcurrentHashMap<>();
     private volatile boolean servesQueue = true;
+    private volatile Function<Database, QueueLimits> queueLimits = _ -> QueueLimits.INITIAL;
     private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
     public Quotas(NodeContext context, Catalog catalog, TimeBudgets timeBudgets) {
@@ -70,8 +75,18 @@ public final class Quotas {
         servesQueue = false;
     }
 
-    public boolean servesQueue() {
+    boolean servesQueue() {
         return servesQueue;
+    }
+
+    /** Sets the source of the queue's quotas. It is called on the event loops, for each script and message. */
+    public void limitQueues(Function<Database, QueueLimits> source) {
+        queueLimits = source;
+    }
+
+    /** The current quotas of a database's queue; empty if the database was removed. */
+    Optional<QueueLimits> queueLimitsOf(int database) {
+        return catalog.find(database).map(queueLimits);
     }
 
     /** Drops the quota of a database that is no longer active. */

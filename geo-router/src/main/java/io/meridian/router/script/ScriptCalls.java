@@ -17,6 +17,7 @@ import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
+import io.meridian.router.quota.ClientQuota;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Routing;
 import io.meridian.router.stats.Counters;
@@ -25,7 +26,6 @@ import io.meridian.router.tracking.ScriptReads;
 import io.meridian.router.tracking.TrackedKeys;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -47,7 +47,7 @@ public final class ScriptCalls {
     private final ScriptCache cache;
     private final Counters counters;
     private final Monitors monitors;
-    private final BooleanSupplier servesQueue;
+    private final ClientQuota quota;
     private final Consumer<Denial> denials;
     // Whether an EVAL_RO may be unanswered.
     private boolean hasSentText;
@@ -60,7 +60,7 @@ public final class ScriptCalls {
             ScriptCache cache,
             Counters counters,
             Monitors monitors,
-            BooleanSupplier servesQueue,
+            ClientQuota quota,
             Consumer<Denial> denials) {
         this.context = client.node();
         this.loop = client.loop();
@@ -72,7 +72,7 @@ public final class ScriptCalls {
         this.cache = cache;
         this.counters = counters;
         this.monitors = monitors;
-        this.servesQueue = servesQueue;
+        this.quota = quota;
         this.denials = denials;
     }
 
@@ -86,7 +86,9 @@ public final class ScriptCalls {
         }
         boolean wantsKeys = tracking.cachesReads();
         long position = wantsKeys ? tracking.scriptReads().open() : 0;
-        return new ReportRequest(wantsKeys, monitors.isMonitored(clientState), position, !servesQueue.getAsBoolean())
+        Bytes queueLimits = command.has(Flag.WRITE) ? quota.queueLimits() : Bytes.EMPTY;
+        return new ReportRequest(
+                        wantsKeys, monitors.isMonitored(clientState), position, !quota.servesQueue(), queueLimits)
                 .attachment(rights);
     }
 

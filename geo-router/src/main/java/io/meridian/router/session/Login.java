@@ -396,8 +396,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
     }
 
     /**
-     * Adds what replicas need to a command: the caller's permissions for a script, and the configured users and
-     * password digests for an ACL command.
+     * Adds what replicas need to a command: the caller's permissions for a script, the queue's quotas for a script or
+     * a message, and the configured users and password digests for an ACL command.
      */
     @Override
     public Args prepared(Command command, Args args) {
@@ -406,8 +406,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
         if (now != null && spec.has(Flag.NEEDS_CONFIGURED_USERS)) {
             return credentials.withoutPasswords(spec, args, now.databaseId());
         }
-        if (now != null && spec.has(Flag.RUNS_COMMANDS)) {
-            Bytes attachment = scripts.attachment(spec, now.rights());
+        if (now != null && (spec.has(Flag.RUNS_COMMANDS) || spec.needsQueueLimits())) {
+            Bytes attachment = spec.needsQueueLimits() ? quota.queueLimits() : scripts.attachment(spec, now.rights());
             if (!attachment.equals(args.attached())) {
                 Args limited = args.retained();
                 limited.attach(attachment);

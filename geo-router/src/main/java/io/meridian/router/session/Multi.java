@@ -177,7 +177,7 @@ public final class Multi {
         /** Why the client may not run this command; empty if it may. */
         Optional<Denial> denial(Command command, Args args);
 
-        /** The command, with the client's permissions attached if it runs other commands. */
+        /** The command, with the current permissions and queue quotas attached if it needs them. */
         Args prepared(Command command, Args args);
     }
 
@@ -189,7 +189,9 @@ public final class Multi {
                 return queued;
             }
             Optional<Denial> denial = guard.denial(command, queued.args());
-            if (denial.isEmpty() && !command.spec().has(Flag.RUNS_COMMANDS)) {
+            if (denial.isEmpty()
+                    && !command.spec().has(Flag.RUNS_COMMANDS)
+                    && !command.spec().needsQueueLimits()) {
                 return queued;
             }
             Args args = guard.prepared(command, queued.args());

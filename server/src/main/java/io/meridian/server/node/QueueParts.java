@@ -76,6 +76,7 @@ public final class QueueParts implements AutoCloseable {
                         },
                         (_, _) -> CompletableFuture.failedFuture(disabled()),
                         _ -> CompletableFuture.failedFuture(disabled()));
+        router.quotas().limitQueues(database -> policies.of(database).limits());
         if (!settings.isEnabled()) {
             router.quotas().disableQueue();
         }

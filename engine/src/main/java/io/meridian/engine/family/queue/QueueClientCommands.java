@@ -16,6 +16,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.keyspace.Keyspace;
@@ -25,6 +26,7 @@ import io.meridian.engine.queue.Totals;
 import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueError;
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.Target;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,16 +58,19 @@ public final class QueueClientCommands {
 
     private static Command.Action publish(Args args) {
         PublishArgs parsed = withRedisErrors(() -> new PublishArgs(args));
+        Optional<QueueLimits> limits = args.attached().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Codec.of(QueueLimits.class).decode(args.attached()));
         return new Command.Essential() {
             @Override
             public Reply on(Keyspace keys, EntryContext at) {
-                return apply(parsed, QueueCommands.stateOf(keys));
+                return apply(parsed, limits, QueueCommands.stateOf(keys));
             }
 
             @Override
             public Runnable rehearse(Keyspace keys) {
                 QueueState queue = QueueCommands.stateOf(keys);
-                var _ = apply(parsed, queue);
+                var _ = apply(parsed, limits, queue);
                 return queue::rollBack;
             }
 
@@ -74,20 +79,22 @@ public final class QueueClientCommands {
                 return (keys, _) -> {
                     QueueState queue = QueueCommands.stateOf(keys);
                     queue.waiveSharedQuotas();
-                    return apply(parsed, queue);
+                    return apply(parsed, limits, queue);
                 };
             }
         };
     }
 
     /**
-     * Publishes within the quotas that the database has stored. It does not check the memory: as for any command, the
-     * executor has decided that, and lets a transaction or script that has begun run to its end.
+     * Publishes a message. It does not check the memory: as for any command, the executor has decided that, and lets a
+     * transaction or script that has begun run to its end.
+     *
+     * @param limits those of the client's node. A script that was sent below feature level 2 has none, and uses the
+     *     stored ones
      */
-    private static Reply apply(PublishArgs parsed, QueueState queue) {
-        Publication publication = parsed.within(queue.limits());
+    private static Reply apply(PublishArgs parsed, Optional<QueueLimits> limits, QueueState queue) {
         try {
-            return withRedisErrors(() -> queue.apply(state -> store(publication, state), Optional.empty()));
+            return withRedisErrors(() -> queue.apply(state -> store(parsed.within(state.limits()), state), limits));
         } catch (CommandException | CorruptBytesException failed) {
             throw failed;
         } catch (RuntimeException bug) {
@@ -106,7 +113,6 @@ public final class QueueClientCommands {
         List<Reply> ids = queue.publisher().publish(publication).stream()
                 .<Reply>map(receipt -> Reply.Bulk.of(receipt.messageId()))
                 .toList();
-        queue.requestLimits();
         return target.namesGroup() ? new Reply.Array(ids) : ids.getFirst();
     }
 

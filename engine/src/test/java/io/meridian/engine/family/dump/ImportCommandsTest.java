@@ -142,6 +142,7 @@ class ImportCommandsTest {
                 "EVAL 'return 1' 0",
                 "SELECT 1",
                 "BF.ADD k v",
+                "QUEUE.PUBLISH https://example.com job",
                 "SET k"
             })
     void onlyDataCommandsAreAccepted(String line) {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /** The counts that are billed, and the quota that depends on them. */
 class QueueUsageTest {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
-    private static final String PUBLISH = "QUEUE.PUBLISH https://example.com/hook job DELAY 1h";
 
     private final TestQueue queue = new TestQueue();
     private final RedisCli redis = queue.redis;
@@ -62,19 +61,6 @@ class QueueUsageTest {
 
         assertThat(today().bytes()).isEqualTo(3);
         assertThat(queue.usage().status().backlog()).isEqualTo(1);
-    }
-
-    @Test
-    void aDelayedMessageFromARedisCommandFetchesTheLeadersLimits() {
-        queue.limits = queue.limits.withMessagesPerDay(1);
-        redis.run(PUBLISH).text();
-
-        assertThat(queue.nextAlarm()).isLessThanOrEqualTo(redis.nowMillis() + 1_000);
-        redis.pass(1_000);
-        assertThat(queue.claim()).isEmpty();
-
-        assertThat(queue.state().limits()).isEqualTo(queue.limits);
-        assertThat(queue.nextAlarm()).isGreaterThan(redis.nowMillis() + 1_000);
     }
 
     @Test
