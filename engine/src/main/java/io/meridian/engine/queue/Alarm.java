@@ -18,8 +18,6 @@ public record Alarm(Kind kind, long number, String name) {
         WORKFLOW_WAIT,
         WORKFLOW_EXPIRY,
         FIFO_DELETION,
-        /** Causes a {@link Sync}, whose only purpose is to store the leader's limits. */
-        LIMITS,
         CLOCK_CORRECTION
     }
 

@@ -85,7 +85,7 @@ public final class ClockJumps {
             case LEASE -> new Leases(queue, alarm.number()).correct();
             case LANE -> queue.lanes().save(queue.lanes().find(alarm.name()).orElseThrow());
             case DEDUPLICATION -> queue.publisher().correctWindow(alarm.name());
-            case FIFO_DELETION, LIMITS, CLOCK_CORRECTION -> queue.alarms().move(alarm, millis, queue.nowMillis() + 1);
+            case FIFO_DELETION, CLOCK_CORRECTION -> queue.alarms().move(alarm, millis, queue.nowMillis() + 1);
             case CLAIMABLE, RETENTION -> {} // Every write sets these.
             default -> queue.extensions().forEach(extension -> extension.onClockCorrected(queue, alarm, millis));
         }

@@ -18,9 +18,6 @@ import java.util.function.Supplier;
 
 /** One database's queue, for the duration of one operation. */
 public final class QueueState {
-    /** How long QUEUE.PUBLISH may go on using outdated limits. Changing it needs a feature level. */
-    private static final long LIMITS_REFRESH_MILLIS = 1_000;
-
     private final MeteredKeyspace keys;
     private final QueueUsage usageBefore;
     private final List<QueueExtension> extensions;
@@ -137,13 +134,6 @@ public final class QueueState {
         }
         long own = keys.ownMessagesPerDay();
         return own > 0 ? own : totals.limits.messagesPerDay();
-    }
-
-    /** Makes the leader send a {@link Sync} soon, which stores its limits. For a write that has brought none. */
-    public void requestLimits() {
-        if (!lanes().hasClaimable()) {
-            alarms.move(Alarm.of(Alarm.Kind.LIMITS, 0), 0, QueueAlarms.roundUp(nowMillis, LIMITS_REFRESH_MILLIS));
-        }
     }
 
     public QueueAlarms alarms() {

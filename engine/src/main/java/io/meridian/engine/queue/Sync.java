@@ -93,7 +93,6 @@ public record Sync(
                 case LANE -> queue.lanes().onAlarm(alarm.name());
                 case FIFO_DELETION -> queue.fifoQueues().cancelBacklog(alarm, 1);
                 case DEDUPLICATION -> queue.publisher().expire(alarm.name());
-                case LIMITS -> {} // Every write of the dispatcher stores them.
                 case CLOCK_CORRECTION -> new ClockJumps(queue).continueCorrection();
                 case RETENTION -> queue.totals().retentionAlarmMillis = 0;
                 default -> queue.extensions().forEach(extension -> extension.onAlarm(queue, alarm));
