@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param wantsLines whether to report each command line, for MONITOR
  * @param position the client node's position in its sequence of key changes; opaque to other nodes
  * @param isQueueOff whether the script may not use the queue. Versions that ignore it do not know its commands
- * @param queueLimits the encoded quotas for the messages that the script publishes, or empty. They come last, where
- *     versions without the queue ignore them
+ * @param queueLimits the encoded quotas for the messages that the script publishes, or empty. They need feature
+ *     level 3
  */
 public record ReportRequest(
         boolean wantsKeys, boolean wantsLines, long position, boolean isQueueOff, Bytes queueLimits) {

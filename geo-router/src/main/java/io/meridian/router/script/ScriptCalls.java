@@ -81,20 +81,21 @@ public final class ScriptCalls {
      * request.
      */
     public Bytes attachment(Spec command, Bytes rights) {
-        if (command.family() != Family.SCRIPTING || !canReport()) {
+        if (command.family() != Family.SCRIPTING || !areAllGroupsAt(FeatureLevels.LEVEL_2)) {
             return rights;
         }
         boolean wantsKeys = tracking.cachesReads();
         long position = wantsKeys ? tracking.scriptReads().open() : 0;
-        Bytes queueLimits = command.has(Flag.WRITE) ? quota.queueLimits() : Bytes.EMPTY;
+        Bytes queueLimits =
+                command.has(Flag.WRITE) && areAllGroupsAt(FeatureLevels.LEVEL_3) ? quota.queueLimits() : Bytes.EMPTY;
         return new ReportRequest(
                         wantsKeys, monitors.isMonitored(clientState), position, !quota.servesQueue(), queueLimits)
                 .attachment(rights);
     }
 
-    private boolean canReport() {
+    private boolean areAllGroupsAt(int level) {
         for (GroupRoute route : routing.newest().routes()) {
-            if (route.view().featureLevel() < FeatureLevels.LEVEL_2) {
+            if (route.view().featureLevel() < level) {
                 return false;
             }
         }

@@ -9,12 +9,14 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.script.ScriptCommands;
+import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.router.Routers;
 import io.meridian.router.stats.CommandStats;
 import io.meridian.router.testing.PushRecordingNode;
 import io.meridian.router.testing.PushRecordingNode.Client;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -252,5 +254,20 @@ final class ScriptCallsTest {
 
         assertThat(client.take()).containsExactly(Reply.NIL, invalidates("declared"));
         assertThat(counts("GET").isAny()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.BASE, FeatureLevels.LEVEL_2, FeatureLevels.LEVEL_3})
+    void aScriptCarriesTheQueueQuotasOnlyFromLevelThree(int level) {
+        AtomicBoolean wereRead = new AtomicBoolean();
+        node.router.quotas().limitQueues(_ -> {
+            wereRead.set(true);
+            return QueueLimits.INITIAL;
+        });
+        node.replica.level(level, List.of());
+
+        assertThat(await(writer, "EVAL " + GET_A + " 0")).isEqualTo(Reply.NIL);
+
+        assertThat(wereRead.get()).isEqualTo(level == FeatureLevels.LEVEL_3);
     }
 }

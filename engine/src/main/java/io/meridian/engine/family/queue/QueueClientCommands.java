@@ -89,7 +89,7 @@ public final class QueueClientCommands {
      * Publishes a message. It does not check the memory: as for any command, the executor has decided that, and lets a
      * transaction or script that has begun run to its end.
      *
-     * @param limits those of the client's node. A script that was sent below feature level 2 has none, and uses the
+     * @param limits those of the client's node. A script that was sent below feature level 3 has none, and uses the
      *     stored ones
      */
     private static Reply apply(PublishArgs parsed, Optional<QueueLimits> limits, QueueState queue) {
