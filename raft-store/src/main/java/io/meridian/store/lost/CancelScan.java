@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.lost;
 
-import io.meridian.engine.Args;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
-import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.Flag;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostCancels;
-import io.meridian.engine.family.queue.LostOperations;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.Receipt;
 import java.util.ArrayList;
@@ -26,19 +22,12 @@ final class CancelScan {
     /** A write that has published a message which some cancel names, or whose own cancel could not be traced. */
     private record Candidate(int command, int database, List<Publication.Result> published, List<String> untraced) {}
 
-    private final CommandTable commands;
     // Known in advance, so that the other messages need not be remembered.
     private final Set<MessageId> named = new HashSet<>();
     private final Set<MessageId> traced = new HashSet<>();
     private final Set<MessageId> canceled = new HashSet<>();
-    // The databases in which a write with an unknown outcome may have published.
-    private final Set<Integer> uncertain = new HashSet<>();
     private final List<Candidate> candidates = new ArrayList<>();
     private int next;
-
-    CancelScan(CommandTable commands) {
-        this.commands = commands;
-    }
 
     void preview(LostWrite write) {
         idsCanceledBy(write, Optional.empty()).forEach(named::add);
@@ -49,15 +38,14 @@ final class CancelScan {
             return;
         }
         int database = write.database();
-        if (outcome.isEmpty() && write.commands().stream().anyMatch(command -> mayPublish(command.args()))) {
-            uncertain.add(database);
-        }
         List<Publication.Result> published = outcome.map(Outcome::published).orElse(List.of());
         boolean isNamed = trace(database, published);
         List<MessageId> ids = idsCanceledBy(write, outcome);
         canceled.addAll(ids);
+        // Notifications, steps, schedules and callbacks also create messages, and no outcome lists those. Only the
+        // replay can tell them from messages that have survived the failover.
         List<String> untraced = ids.stream()
-                .filter(id -> uncertain.contains(database) && !traced.contains(id))
+                .filter(id -> !traced.contains(id) && !hasCanceledNothing(outcome))
                 .map(MessageId::id)
                 .toList();
         if (isNamed || !untraced.isEmpty()) {
@@ -66,9 +54,8 @@ final class CancelScan {
         next += write.commands().size();
     }
 
-    private boolean mayPublish(Args line) {
-        return LostOperations.publishes(line)
-                || commands.requireAgain(line).spec().has(Flag.RUNS_COMMANDS);
+    private static boolean hasCanceledNothing(Optional<Outcome> outcome) {
+        return outcome.map(Outcome::reply).filter(LostCancels::isZeroCount).isPresent();
     }
 
     /** Returns whether a cancel names one of these messages. */

@@ -160,7 +160,8 @@ public record LostFolder(Path path) {
     private static String warningOfUntraced(long messages) {
         return messages == 0
                 ? ""
-                : ". They may publish " + messages + " canceled messages again: pause the queue before the replay,"
+                : ". They may publish up to " + messages
+                        + " canceled messages again: pause the queue before the replay,"
                         + " and cancel those messages before you resume it";
     }
 
@@ -183,7 +184,7 @@ public record LostFolder(Path path) {
     private Refusals scan(CommandTable commands, LongPredicate hasMemory) throws IOException {
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
             RefusalScan scan = new RefusalScan();
-            CancelScan cancels = new CancelScan(commands);
+            CancelScan cancels = new CancelScan();
             this.<IOException>readLogged(commands, (write, _) -> cancels.preview(write));
             this.<IOException>readLogged(commands, (write, index) -> {
                 Optional<Outcome> outcome = replica.outcomeOf(write, index);

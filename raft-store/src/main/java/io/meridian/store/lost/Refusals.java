@@ -36,7 +36,7 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
      * What the replay appends to a write.
      *
      * @param command the write's first
-     * @param untraced the ids that it cancels, and that a write with an unknown outcome may have published
+     * @param untraced the ids that it cancels, and that no lost write is known to have published
      */
     record Canceled(int command, List<LostCancels.CancelPublished> cancels, List<String> untraced) {
         List<Args> lines() {
@@ -103,7 +103,7 @@ record Refusals(BitSet refused, BitSet loads, List<Canceled> canceled, long unkn
         return new Refusals(refused, loads, canceled, unknown, why);
     }
 
-    /** How many canceled messages a write with an unknown outcome may have published. */
+    /** How many canceled messages no lost write is known to have published. */
     long untraced() {
         return canceled.stream().mapToLong(one -> one.untraced.size()).sum();
     }

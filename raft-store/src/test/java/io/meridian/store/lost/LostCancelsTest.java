@@ -19,11 +19,19 @@ import io.meridian.engine.family.queue.TestQueue;
 import io.meridian.engine.queue.QueueOperation;
 import io.meridian.engine.queue.QueueState;
 import io.meridian.engine.queue.StoredMessage;
+import io.meridian.engine.queue.Sync;
 import io.meridian.engine.queue.inspect.MessageOperations.CancelMessages;
 import io.meridian.engine.queue.manage.UrlGroupOperations.AddEndpoints;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.UrlGroup;
+import io.meridian.engine.queue.workflow.EventOperations.NotifyRun;
+import io.meridian.engine.queue.workflow.RunOperations.SubmitStep;
+import io.meridian.engine.queue.workflow.RunOperations.TriggerRuns;
+import io.meridian.engine.queue.workflow.model.OptionChanges;
+import io.meridian.engine.queue.workflow.model.Start;
+import io.meridian.engine.queue.workflow.model.Step;
+import io.meridian.engine.queue.workflow.model.Submission;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.store.raft.OfflineSnapshot;
@@ -163,6 +171,41 @@ final class LostCancelsTest {
         assertThat(current.pending()).containsExactly("a");
         assertThat(errors).isEmpty();
         assertThat(current.queue().limits()).isEqualTo(LIMITS);
+    }
+
+    @Test
+    void aCancelOfAContinuationThatANotificationCreatesIsReported() throws IOException {
+        Publication empty = Publication.of(TestQueue.spec(""));
+        Args trigger = lineOf(new TriggerRuns(List.of(new Start("run", empty, true, Start.Handshake.NONE))));
+        Args wait = lineOf(new SubmitStep(new Submission(
+                "run",
+                0,
+                Submission.Kind.WAIT,
+                new Step(1, "paid", "Wait", 1),
+                new Publication(empty.spec(), 60_000, 0, Optional.empty()),
+                "paid",
+                OptionChanges.NONE)));
+        for (Group group : List.of(old, current)) {
+            group.run(trigger);
+            group.run(lineOf(new Sync(1, 1, List.of(), Optional.empty(), 1, true)));
+            group.run(wait);
+        }
+        old.run(lineOf(new NotifyRun("run", "paid", Bytes.of("data"))));
+        String id = old.unfinished().toList().getLast().message().id();
+        old.run(lineOf(new CancelMessages(List.of(id))));
+
+        replay(true);
+
+        assertThat(errors).singleElement().asString().contains("a canceled message may be sent", id);
+    }
+
+    @Test
+    void aCancelThatFoundNoMessageIsNoError() throws IOException {
+        old.run(lineOf(new CancelMessages(List.of("msg_unknown"))));
+
+        replay(true);
+
+        assertThat(errors).isEmpty();
     }
 
     /** Sets the old group aside and replays it; returns the warning of the check. */

@@ -85,7 +85,7 @@ public final class LostCancels {
                     .toList();
             if (!missing.isEmpty()) {
                 throw unmatched("it is unknown which write published " + listOf(missing)
-                        + ". Find its replayed copy, which has a new id, and cancel it again");
+                        + ". If it was created again, with a new id, cancel it again");
             }
             return true;
         }
@@ -96,6 +96,13 @@ public final class LostCancels {
         return LostOperations.isOperation(line) && line.textAt(2).equals(CancelMessages.class.getSimpleName())
                 ? Codec.of(CancelMessages.class).decode(line.bytesAt(3)).ids()
                 : List.of();
+    }
+
+    /** Whether the reply to a cancel, or to a transaction of cancels, says that no message was canceled. */
+    public static boolean isZeroCount(Reply reply) {
+        return reply instanceof Reply.Array all
+                ? all.items().stream().allMatch(LostCancels::isZeroCount)
+                : reply instanceof Reply.Bulk && QueueCommands.resultOf(new CancelMessages(List.of()), reply) == 0;
     }
 
     /** The operations to append to a write, given what it published in the old group. */

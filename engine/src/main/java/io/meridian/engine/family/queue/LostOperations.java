@@ -70,9 +70,6 @@ public final class LostOperations {
             RunOperations.SubmitStep.class,
             RunOperations.FinishRun.class);
 
-    private static final Set<String> PUBLISHING =
-            namesOf(Publish.class, WorkflowBatches.PublishStarts.class, RunOperations.TriggerRuns.class);
-
     private LostOperations() {}
 
     /** Stands for a lost operation, and fails with a text for the replay's report. */
@@ -124,11 +121,6 @@ public final class LostOperations {
     /** Whether a kept command carries an operation that is replayed. */
     public static boolean isReplayed(Args line) {
         return isOperation(line) && REPLAYED.contains(line.textAt(2));
-    }
-
-    /** Whether a kept command publishes messages, other than through a script. */
-    public static boolean publishes(Args line) {
-        return line.isWord(0, "QUEUE.PUBLISH") || (isOperation(line) && PUBLISHING.contains(line.textAt(2)));
     }
 
     /** Names a replayed operation for an operator. */
