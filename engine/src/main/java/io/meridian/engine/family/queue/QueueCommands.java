@@ -18,6 +18,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.keyspace.Keyspace;
@@ -62,7 +63,7 @@ public final class QueueCommands {
                 Bytes.of("MERIDIAN"),
                 Bytes.of(subcommand),
                 Bytes.of(operation.getClass().getSimpleName()),
-                QueueOperations.encode(operation)));
+                RecordTypes.encode(operation)));
         if (!isRead) {
             words.add(Codec.of(QueueLimits.class).encode(limits));
         }

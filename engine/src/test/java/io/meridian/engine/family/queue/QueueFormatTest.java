@@ -4,6 +4,7 @@ package io.meridian.engine.family.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.codec.Codec;
+import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.queue.QueueTables;
 import io.meridian.engine.testing.Golden;
@@ -42,10 +43,10 @@ class QueueFormatTest {
     void theDeclarationsAreThoseOfTheGoldenFile() throws Exception {
         List<String> lines = new ArrayList<>();
         tables().forEach(table -> lines.add("table " + table.tag() + ": " + nameOf(table.type())));
-        QueueOperations.ALL.stream()
+        QueueOperations.TYPES.all().stream()
                 .sorted(Comparator.comparing(Class::getSimpleName))
                 .forEach(operation -> lines.add(
-                        "operation " + nameOf(operation) + ": " + nameOf(QueueOperations.resultTypeOf(operation))));
+                        "operation " + nameOf(operation) + ": " + nameOf(RecordTypes.resultTypeOf(operation))));
         Map<String, String> types = new TreeMap<>();
         while (!mentioned.isEmpty()) {
             Class<?> type = mentioned.remove();
@@ -68,9 +69,9 @@ class QueueFormatTest {
 
     @Test
     void everyOperationAndResultHasACodec() {
-        assertThat(QueueOperations.ALL).isNotEmpty().allSatisfy(operation -> {
+        assertThat(QueueOperations.TYPES.all()).isNotEmpty().allSatisfy(operation -> {
             assertThat(Codec.ofType(operation)).isNotNull();
-            assertThat(Codec.ofType(QueueOperations.resultTypeOf(operation))).isNotNull();
+            assertThat(Codec.ofType(RecordTypes.resultTypeOf(operation))).isNotNull();
         });
     }
 
