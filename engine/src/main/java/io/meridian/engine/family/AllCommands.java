@@ -54,6 +54,7 @@ import io.meridian.engine.family.stream.StreamCommands;
 import io.meridian.engine.family.stream.StreamValue;
 import io.meridian.engine.family.stream.XinfoCommands;
 import io.meridian.engine.family.string.StringCommands;
+import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.family.zset.BlockingSortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetValue;
@@ -109,6 +110,7 @@ public final class AllCommands {
                             PubSubCommands.ALL, //
                             QueueCommands.ALL, //
                             QueueClientCommands.ALL, //
+                            TopicCommands.ALL, //
                             SubscriberCommands.ALL, //
                             ScriptCommands.commands(AllCommands::table), //
                             FunctionCommands.commands(AllCommands::table), //

@@ -8,6 +8,9 @@ import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.value.StringValue;
@@ -111,6 +114,17 @@ final class HiddenKeys implements MeteredKeyspace {
 
     private static @Nullable Entry entryOf(@Nullable Object slot) {
         return slot == null ? null : new Entry(Slot.key(slot), ((StringValue) Slot.value(slot)).peek());
+    }
+
+    @Override
+    public void append(Segment before, BatchHeader header, Bytes records) {
+        requireMutation();
+        group.effects().appended(new SegmentAppend(view.database, before, header, records));
+    }
+
+    @Override
+    public void topicChanged(long topic) {
+        group.effects().topicChanged(view.database, topic);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.meridian.engine.notify;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.value.AppendLog;
 import io.meridian.engine.value.Value;
 import java.util.ArrayList;
@@ -171,6 +172,7 @@ public final class Effects {
     private static final long CHANGE_BYTES_MAX = 32L << 20;
 
     private static final int OVERHEAD_BYTES = 256;
+    private static final int TOPICS_NUMBER = -3;
 
     /** The maximum number of stream entries in one {@link Appended}. */
     private static final int APPENDED_MAX = 1_000;
@@ -190,6 +192,7 @@ public final class Effects {
     private Set<Name> watched = Collections.emptySet();
     private final Set<Name> changed = new LinkedHashSet<>();
     private List<Effect> notifications = List.of();
+    private List<SegmentAppend> segmentAppends = List.of();
     // How many entries the running item has added to each watched stream.
     private final Map<Name, Integer> appending = new LinkedHashMap<>();
     private final List<Appended> appended = new ArrayList<>();
@@ -242,6 +245,7 @@ public final class Effects {
     }
 
     public void beginEntry() {
+        segmentAppends = List.of();
         changeBytes.clear();
         beginWithoutWriter();
     }
@@ -388,6 +392,33 @@ public final class Effects {
         if (watched.contains(ALARMS)) {
             changed.add(ALARMS);
         }
+    }
+
+    /** The pseudo-key that changes when a topic, given by its number, gets records or is deleted. */
+    public static Name nameOfTopic(int database, long topic) {
+        return new Name(database, TOPICS_NUMBER, Bytes.of(Long.toString(topic)));
+    }
+
+    /** Records a change of {@link #nameOfTopic}. */
+    public void topicChanged(int database, long topic) {
+        Name name = nameOfTopic(database, topic);
+        if (watched.contains(name)) {
+            changed.add(name);
+        }
+    }
+
+    public void appended(SegmentAppend append) {
+        if (segmentAppends.isEmpty()) {
+            segmentAppends = new ArrayList<>();
+        }
+        segmentAppends.add(append);
+    }
+
+    /** Returns and clears, in order, what the last entry has added to segments. The next entry discards it. */
+    public List<SegmentAppend> takeAppends() {
+        List<SegmentAppend> taken = segmentAppends;
+        segmentAppends = List.of();
+        return taken;
     }
 
     /** Records that a database was deleted. */

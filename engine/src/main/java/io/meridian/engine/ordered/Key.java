@@ -62,6 +62,13 @@ public final class Key {
         return new Key(out.toArray());
     }
 
+    /** Appends all parts of another key. */
+    public Key then(Key suffix) {
+        byte[] longer = Arrays.copyOf(bytes, bytes.length + suffix.bytes.length);
+        System.arraycopy(suffix.bytes, 0, longer, bytes.length, suffix.bytes.length);
+        return new Key(longer);
+    }
+
     /** A bound that sorts after this key and after all keys that start with it. */
     public Key end() {
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);

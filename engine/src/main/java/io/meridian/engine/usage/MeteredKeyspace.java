@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.usage;
 
-import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.segment.SegmentKeyspace;
 import java.util.List;
 
 /** A database's hidden keys, with the usage and the quota of the queue that is stored in them. */
-public interface MeteredKeyspace extends HiddenKeyspace {
+public interface MeteredKeyspace extends SegmentKeyspace {
     QueueUsage usage();
 
     /** Only a mutation may call this. */

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.family.topic;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.codec.Codec;
+import io.meridian.engine.codec.RecordTypes;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.ReadPartitions;
+import io.meridian.engine.topic.ReadTopics;
+import io.meridian.engine.topic.TopicExtension;
+import io.meridian.engine.topic.TopicOperation;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The operations on topics that this version knows, and the features that build on topics. */
+public final class TopicOperations {
+    static final List<TopicExtension> EXTENSIONS = List.of();
+
+    static final RecordTypes TYPES = new RecordTypes(
+            "topic operation",
+            Stream.<List<Class<?>>>of(
+                    // Producing and consuming.
+                    List.of(Append.class, ReadPartitions.class),
+
+                    // Administration and retention.
+                    List.of(ReadTopics.class, EnsureTopic.class)));
+
+    private TopicOperations() {}
+
+    /** The operations that are nested in a class. */
+    static List<Class<?>> operationsIn(Class<?> outer) {
+        return RecordTypes.nestedIn(outer, TopicOperation.class);
+    }
+
+    /** Throws CorruptBytesException for an unknown name or malformed content. */
+    static TopicOperation<?> decode(String name, Bytes content) {
+        return (TopicOperation<?>) TYPES.decode(name, content);
+    }
+
+    @SuppressWarnings("unchecked") // The codec is built from the operation's declared result.
+    static <R> Codec<R> resultCodecOf(TopicOperation<R> operation) {
+        return (Codec<R>) RecordTypes.resultCodecOf(operation);
+    }
+}

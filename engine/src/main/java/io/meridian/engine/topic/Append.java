@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.model.Producer;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicConfig;
+import io.meridian.engine.topic.model.TopicError;
+import java.util.List;
+import java.util.Optional;
+
+/** Appends producers' batches. Each is stored or refused on its own. */
+public record Append(List<Batch> batches) implements TopicOperation.Write<List<Append.Result>> {
+    /**
+     * One batch in Kafka's format, whose records the frontend has checked. The remaining components say what it found,
+     * because the engine does not read records.
+     */
+    public record Batch(String topic, int partition, Bytes bytes, boolean hasNullKey, long minTimestamp) {}
+
+    /**
+     * The outcome for one batch.
+     *
+     * @param appendMillis the timestamp that its records have got; {@link BatchHeader#NO_TIMESTAMP} if they keep theirs
+     */
+    public record Result(Optional<TopicError.Refusal> refusal, long baseOffset, long appendMillis, long startOffset) {
+        public static Result of(TopicError.Refusal refusal) {
+            return new Result(Optional.of(refusal), -1, BatchHeader.NO_TIMESTAMP, -1);
+        }
+    }
+
+    @Override
+    public List<Result> run(TopicState state) {
+        return batches.stream()
+                .map(batch -> state.attempt(() -> append(state, batch), Result::of))
+                .toList();
+    }
+
+    private static Result append(TopicState state, Batch batch) {
+        PartitionLog log = state.log(state.topics().require(Topic.Ref.of(batch.topic)), batch.partition);
+        BatchHeader header = headerOf(batch.bytes);
+        boolean isIdempotent = header.producerId() != BatchHeader.NO_PRODUCER;
+        // First, so that a stored batch is never reported as refused after a quota or a setting has changed.
+        Optional<Producer.Batch> duplicate = isIdempotent ? state.producers().check(log, header) : Optional.empty();
+        if (duplicate.isPresent()) {
+            return resultOf(log, duplicate.get().baseOffset(), duplicate.get().maxTimestamp());
+        }
+        if (header.isTransactional()) {
+            throw TopicError.INVALID_TXN_STATE.because("the producer has no open transaction with this partition");
+        }
+        checkConfig(log.topic().config(), batch, header, state.nowMillis());
+        state.requireDisk(header.totalBytes());
+        BatchHeader stored = log.append(batch.bytes);
+        if (isIdempotent) {
+            state.producers().record(log, stored);
+        }
+        return resultOf(log, stored.baseOffset(), stored.maxTimestamp());
+    }
+
+    private static BatchHeader headerOf(Bytes batch) {
+        try {
+            BatchHeader header = BatchHeader.of(batch);
+            if (header.totalBytes() != batch.length() || header.isControl()) {
+                throw TopicError.INVALID_RECORD.because("a partition takes exactly one batch of ordinary records");
+            }
+            return header;
+        } catch (CorruptBytesException malformed) {
+            throw TopicError.CORRUPT_MESSAGE.because(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private static void checkConfig(TopicConfig config, Batch batch, BatchHeader header, long nowMillis) {
+        if (header.totalBytes() > config.batchBytesMax()) {
+            throw TopicError.MESSAGE_TOO_LARGE.because("the batch has " + header.totalBytes()
+                    + " bytes, and max.message.bytes is " + config.batchBytesMax());
+        }
+        if (batch.hasNullKey && config.compaction().isPresent()) {
+            throw TopicError.INVALID_RECORD.because("a compacted topic takes no record without a key");
+        }
+        TopicConfig.Timestamps allowed = config.timestamps();
+        boolean isChecked = !allowed.isAppendTime() && header.maxTimestamp() >= 0;
+        if (isChecked
+                && (header.maxTimestamp() - nowMillis > allowed.afterMillisMax()
+                        || nowMillis - batch.minTimestamp > allowed.beforeMillisMax())) {
+            throw TopicError.INVALID_TIMESTAMP.because(
+                    "a record's timestamp is too far from the server's time, " + nowMillis);
+        }
+    }
+
+    private static Result resultOf(PartitionLog log, long baseOffset, long maxTimestamp) {
+        boolean isAppendTime = log.topic().config().timestamps().isAppendTime();
+        return new Result(
+                Optional.empty(),
+                baseOffset,
+                isAppendTime ? maxTimestamp : BatchHeader.NO_TIMESTAMP,
+                log.partition().startOffset());
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.model.Producer;
+import io.meridian.engine.topic.model.TopicError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The sequence numbers of idempotent producers, by which a partition recognizes a resent batch. */
+public final class Producers {
+    /** The precision of a producer's age. Changing any of these constants needs a feature level. */
+    static final long PERIOD_MILLIS = 60_000;
+
+    /** A day, like Kafka's {@code producer.id.expiration.ms}. */
+    private static final long EXPIRY_PERIODS = 24 * 60;
+
+    /** Each call of a serverless function may be a new producer, so the oldest rows make room for new ones. */
+    private static final int ROWS_MAX = 100_000;
+
+    private static final int EXPIRIES_PER_RUN = 1_000;
+
+    private final TopicState state;
+    private final Tables tables;
+
+    Producers(TopicState state) {
+        this.state = state;
+        this.tables = state.tables();
+    }
+
+    /** A new producer id. It contains the leader epoch, so a failover or a restore does not repeat one. */
+    public long nextId() {
+        return ((long) state.totals().epoch() << 40) + state.nextNumber();
+    }
+
+    /** Checks a batch's epoch and sequence. Returns the stored batch if it is a duplicate. */
+    Optional<Producer.Batch> check(PartitionLog log, BatchHeader batch) {
+        Producer known = tables.find(TopicTables.PRODUCERS, keyOf(log, batch)).orElse(null);
+        if (known == null) {
+            state.requireMemory();
+            return Optional.empty();
+        }
+        if (batch.producerEpoch() < known.epoch()) {
+            throw TopicError.INVALID_PRODUCER_EPOCH.because("epoch " + batch.producerEpoch() + " of producer "
+                    + batch.producerId() + " is older than " + known.epoch());
+        }
+        List<Producer.Batch> recent = recentOf(known, batch);
+        Optional<Producer.Batch> duplicate = recent.stream()
+                .filter(each ->
+                        each.firstSequence() == batch.baseSequence() && each.lastSequence() == batch.lastSequence())
+                .findFirst();
+        int expected = recent.isEmpty() ? 0 : (recent.getLast().lastSequence() + 1) & Integer.MAX_VALUE;
+        if (duplicate.isEmpty() && batch.baseSequence() != expected) {
+            throw TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER.because("producer " + batch.producerId() + " sent sequence "
+                    + batch.baseSequence() + " instead of " + expected);
+        }
+        return duplicate;
+    }
+
+    /** Records a batch that has been appended. */
+    void record(PartitionLog log, BatchHeader batch) {
+        Key key = keyOf(log, batch);
+        Producer known = tables.find(TopicTables.PRODUCERS, key).orElse(null);
+        List<Producer.Batch> recent = new ArrayList<>(known == null ? List.of() : recentOf(known, batch));
+        if (recent.size() == Producer.RECENT_MAX) {
+            recent.removeFirst();
+        }
+        recent.add(new Producer.Batch(
+                batch.baseSequence(), batch.lastSequence(), batch.baseOffset(), batch.maxTimestamp()));
+        long period = state.nowMillis() / PERIOD_MILLIS;
+        if (known == null) {
+            makeRoom();
+            state.maintainBy(expiryOf(period));
+        }
+        if (known == null || known.period() != period) {
+            if (known != null) {
+                tables.remove(
+                        TopicTables.PRODUCERS_BY_AGE, Key.of(known.period()).then(key));
+            }
+            tables.put(TopicTables.PRODUCERS_BY_AGE, Key.of(period).then(key), true);
+        }
+        tables.put(TopicTables.PRODUCERS, key, new Producer(batch.producerEpoch(), recent, period));
+    }
+
+    /** Forgets producers that have not written for a day. */
+    public void expire() {
+        oldest().limit(EXPIRIES_PER_RUN)
+                .takeWhile(aged -> expiryOf(aged.firstNumber()) <= state.nowMillis())
+                .forEach(this::forget);
+        oldest().findFirst().ifPresent(aged -> state.maintainBy(expiryOf(aged.firstNumber())));
+    }
+
+    private void makeRoom() {
+        if (state.totals().producers() >= ROWS_MAX) {
+            oldest().findFirst().ifPresent(this::forget);
+        }
+        state.changeTotals(totals -> totals.plusProducers(1));
+    }
+
+    private Stream<Key> oldest() {
+        return tables.rows(TopicTables.PRODUCERS_BY_AGE, Key.ROOT).map(Tables.Row::key);
+    }
+
+    private void forget(Key aged) {
+        tables.remove(TopicTables.PRODUCERS_BY_AGE, aged);
+        tables.remove(TopicTables.PRODUCERS, aged.afterNumber());
+        state.changeTotals(totals -> totals.plusProducers(-1));
+    }
+
+    /** A new epoch starts its sequence again. */
+    private static List<Producer.Batch> recentOf(Producer known, BatchHeader batch) {
+        return batch.producerEpoch() == known.epoch() ? known.recent() : List.of();
+    }
+
+    private static long expiryOf(long period) {
+        return (period + 1 + EXPIRY_PERIODS) * PERIOD_MILLIS;
+    }
+
+    private static Key keyOf(PartitionLog log, BatchHeader batch) {
+        return log.key().then(batch.producerId());
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.EntryContext;
+import io.meridian.engine.Errors;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentKeyspace;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicError;
+import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.model.TopicTotals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** One database's topics, for the duration of one operation. */
+public final class TopicState {
+    private final SegmentKeyspace keys;
+    private final TopicLimits limits;
+    private final List<TopicExtension> extensions;
+    private final Tables tables;
+
+    /** Effects outside the tables. They cannot be undone, so they wait until the operation has succeeded. */
+    private final List<Runnable> effects = new ArrayList<>();
+
+    public TopicState(SegmentKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
+        this.keys = keys;
+        this.limits = limits;
+        this.extensions = extensions;
+        this.tables = new Tables(keys);
+    }
+
+    /** Runs a write completely or not at all. */
+    public <R> R apply(TopicOperation<R> operation) {
+        R result = atomically(() -> operation.run(this));
+        effects.forEach(Runnable::run);
+        effects.clear();
+        return result;
+    }
+
+    /** Runs a part of a write. If that fails, only its own changes are undone, so that the caller can go on. */
+    public <R> R atomically(Supplier<R> part) {
+        int savepoint = tables.savepoint();
+        int effectCount = effects.size();
+        try {
+            return part.get();
+        } catch (RuntimeException failed) {
+            tables.rollBackTo(savepoint);
+            effects.subList(effectCount, effects.size()).clear();
+            throw failed;
+        }
+    }
+
+    /** Like {@link #atomically}, but turns a {@link TopicError} into a result. */
+    public <R> R attempt(Supplier<R> part, Function<TopicError.Refusal, R> refused) {
+        try {
+            return atomically(part);
+        } catch (CommandException failed) {
+            return refused.apply(TopicError.Refusal.of(failed.reply()).orElseThrow(() -> failed));
+        }
+    }
+
+    public Tables tables() {
+        return tables;
+    }
+
+    public TopicLimits limits() {
+        return limits;
+    }
+
+    /** The cluster's agreed wall clock. */
+    public long nowMillis() {
+        return keys.nowMillis();
+    }
+
+    public Topics topics() {
+        return new Topics(this);
+    }
+
+    /** Throws if the topic has no such partition. */
+    public PartitionLog log(Topic topic, int partition) {
+        if (partition < 0 || partition >= topic.partitions()) {
+            throw TopicError.UNKNOWN_TOPIC_OR_PARTITION.because(
+                    "topic " + topic.name() + " has no partition " + partition);
+        }
+        return new PartitionLog(this, topic, partition);
+    }
+
+    public Producers producers() {
+        return new Producers(this);
+    }
+
+    public List<TopicExtension> extensions() {
+        return extensions;
+    }
+
+    public TopicTotals totals() {
+        return tables.find(TopicTables.TOTALS, Key.ROOT).orElse(TopicTotals.NONE);
+    }
+
+    public void changeTotals(UnaryOperator<TopicTotals> change) {
+        tables.put(TopicTables.TOTALS, Key.ROOT, change.apply(totals()));
+    }
+
+    /** A number that is higher than all earlier ones of this database. */
+    public long nextNumber() {
+        changeTotals(TopicTotals::withNextNumber);
+        return totals().lastNumber();
+    }
+
+    /** A non-negative value for an id with this number, which no other history of the database repeats. */
+    public long nonceOf(long number) {
+        return EntryContext.mix(keys.seed() + number) >>> 1;
+    }
+
+    /** Makes the leader run the maintenance at this time, or earlier. */
+    public void maintainBy(long millis) {
+        if (millis < tables.find(TopicTables.MAINTENANCE, Key.ROOT).orElse(Long.MAX_VALUE)) {
+            tables.put(TopicTables.MAINTENANCE, Key.ROOT, millis);
+        }
+    }
+
+    /** Adds a batch to a segment's file, and returns the longer segment, which the caller must store. */
+    public Segment write(Segment segment, BatchHeader header, Bytes records) {
+        effects.add(() -> keys.append(segment, header, records));
+        changeTotals(totals -> totals.plusDiskBytes(header.totalBytes()));
+        return segment.with(header);
+    }
+
+    /** Wakes the consumers that wait for a topic. */
+    public void notifyChange(Topic topic) {
+        effects.add(() -> keys.topicChanged(topic.number()));
+    }
+
+    /** Refuses new rows in a full database. */
+    public void requireMemory() {
+        if (keys.isFull()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Refuses records beyond the database's disk quota. */
+    public void requireDisk(long bytes) {
+        long used = totals().diskBytes();
+        if (limits.diskBytes() > 0 && used + bytes > limits.diskBytes()) {
+            throw TopicError.POLICY_VIOLATION.because(
+                    "the topics use " + used + " bytes of the database's disk quota of " + limits.diskBytes()
+                            + "; delete records or lower a retention");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.ordered.Table;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.Partition;
+import io.meridian.engine.topic.model.Producer;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicTotals;
+
+/** The tables of topics and partitions. Their segments are in {@link Segment#TABLE}. */
+final class TopicTables {
+    /** Has one row. */
+    static final Table<TopicTotals> TOTALS = Table.of(129, TopicTotals.class);
+
+    /** By name. */
+    static final Table<Topic> TOPICS = Table.of(130, Topic.class);
+
+    /** The name of each topic, by number. */
+    static final Table<String> NAMES = Table.of(131, String.class);
+
+    /** By topic number and partition. A partition without a row has never had a record. */
+    static final Table<Partition> PARTITIONS = Table.of(132, Partition.class);
+
+    /** By topic number, partition and producer id. */
+    static final Table<Producer> PRODUCERS = Table.of(133, Producer.class);
+
+    /** An index of the producers: their period, and then their key. */
+    static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
+
+    /** Has one row, while there is work for {@code Maintain}: when that is due. */
+    static final Table<Long> MAINTENANCE = Table.of(135, Long.class);
+
+    private TopicTables() {}
+}
