@@ -28,6 +28,7 @@
     <module>rest-frontend</module>
     <module>control</module>
     <module>queue</module>
+    <module>kafka-frontend</module>
     <module>management</module>
     <module>server</module>
     <module>chaos-tests</module>
@@ -53,6 +54,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <jmh.version>1.37</jmh.version>
     <jackson.version>2.22.4</jackson.version>
+    <kafka.version>4.4.0</kafka.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <!-- Modules append their own options. Read by Surefire and Failsafe. -->
     <test.jvm>--enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djraft.byte_buf.size=1048576 -XX:+UseG1GC ${test.compilers}</test.jvm>
@@ -161,6 +163,60 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <!-- Kafka's own wire protocol and group coordinator. Neither is a public API, so an upgrade needs the long suite. -->
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-group-coordinator</artifactId>
+        <version>${kafka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-metadata</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-storage</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-server</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-group-coordinator-api</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-coordinator-common</artifactId>
+        <version>${kafka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-metadata</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-storage</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-server</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-server-common</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <!-- slf4j: the logging interface of every module. -->
       <dependency>

@@ -43,6 +43,11 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-kafka-frontend</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-management</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -40,8 +40,7 @@ final class ArchitectureTest {
             lua lua.text lua.runtime lua.compiler lua.library.common lua.library.string lua.library.json
             lua.library.binary lua.library
 
-            engine engine.codec engine.lock engine.ordered
-            engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
+            engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
             engine.database engine.placement engine.queue.model engine.usage
             engine.script engine.keyspace engine.option engine.command
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
@@ -53,7 +52,8 @@ final class ArchitectureTest {
             engine.queue engine.queue.inspect
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
-            engine.family.queue engine.family
+            engine.family.queue
+            engine.topic.model engine.topic engine.family.topic engine.family
 
             metadata
 
@@ -85,6 +85,8 @@ final class ArchitectureTest {
             queue.paging queue.inspect queue.workflow
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
+
+            kafka.api kafka
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster
@@ -151,7 +153,8 @@ final class ArchitectureTest {
         allows("rest", "engine", "http", "metadata", "router");
         allows("control", "engine", "metadata", "proto", "router", "rpc", "store");
         allows("queue", "control", "engine", "http", "metadata", "proto", "router", "rpc");
-        allows("management", "control", "engine", "http", "metadata", "proto", "queue", "router");
+        allows("kafka", "control", "engine", "http", "metadata", "proto", "router", "rpc");
+        allows("management", "control", "engine", "http", "kafka", "metadata", "proto", "queue", "router");
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.meridian.server..")
@@ -450,6 +453,7 @@ final class ArchitectureTest {
                 "io.meridian.http..",
                 "io.meridian.rest..",
                 "io.meridian.queue..",
+                "io.meridian.kafka..",
                 "io.meridian.management..",
                 "io.meridian.server..");
         onlyIn(
@@ -458,6 +462,7 @@ final class ArchitectureTest {
                 "io.meridian.rest..",
                 "io.meridian.control.operation",
                 "io.meridian.queue..",
+                "io.meridian.kafka..",
                 "io.meridian.management..",
                 "io.meridian.server..");
         onlyIn(
@@ -468,6 +473,7 @@ final class ArchitectureTest {
                 "io.meridian.router..",
                 "io.meridian.control..",
                 "io.meridian.server..");
+        onlyIn("org.apache.kafka..", "io.meridian.kafka..");
         onlyIn("software.amazon..", "io.meridian.control.backup");
         onlyIn("io.micrometer..", "io.meridian.server..");
         onlyIn("io.opentelemetry..", "io.meridian.server.trace");

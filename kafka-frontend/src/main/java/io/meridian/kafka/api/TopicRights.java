@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.api;
+
+/**
+ * What a user may do with topics and consumer groups. The ACL rules for the keys {@code topic:<name>} and
+ * {@code group:<name>} decide it.
+ */
+public interface TopicRights {
+    /** Whether the user may know that a topic exists, and see its partitions, offsets and settings. */
+    default boolean mayDescribe(String topic) {
+        return mayConsume(topic) || mayProduce(topic);
+    }
+
+    boolean mayConsume(String topic);
+
+    /** Also allows the automatic creation of the topic. */
+    boolean mayProduce(String topic);
+
+    /** Whether the user may create, configure, truncate and delete a topic. */
+    boolean mayAdminister(String topic);
+
+    /** Whether the user may join a group, commit its offsets and describe it. A read-only user may. */
+    boolean mayUseGroup(String group);
+
+    boolean mayDeleteGroup(String group);
+
+    /** Whether the user may take a transactional id, and so abort the transaction of its last holder. */
+    boolean mayTransact(String transactionalId);
+}
