@@ -41,7 +41,7 @@ final class ArchitectureTest {
             lua.library.binary lua.library
 
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
-            engine.database engine.placement engine.queue.model engine.usage
+            engine.topic.model engine.database engine.placement engine.queue.model engine.usage
             engine.script engine.keyspace engine.option engine.command
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap
             engine.family.hyperloglog engine.family.list engine.family.set engine.family.zset engine.family.geo
@@ -53,7 +53,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.queue
-            engine.topic.model engine.topic engine.family.topic engine.family
+            engine.topic engine.family.topic engine.family
 
             metadata
 

@@ -20,6 +20,7 @@ import io.meridian.engine.eviction.Victims;
 import io.meridian.engine.keyspace.ActiveExpiry;
 import io.meridian.engine.keyspace.Databases;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.keyspace.GroupTopics;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.OutboundKeys;
@@ -260,6 +261,11 @@ public final class GroupState {
     /** The databases that have keys here. */
     public Databases databases() {
         return keys.databases();
+    }
+
+    /** The segments that the databases name, and their other figures about topics. */
+    public GroupTopics topics() {
+        return keys.databases().topics();
     }
 
     /** Which databases are in memory on this replica. */

@@ -7,8 +7,11 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.Digest;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.TopicSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -23,6 +26,7 @@ import java.util.regex.Pattern;
  */
 public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden hidden, List<Counts> numbered) {
     private static final Pattern FILE_NAME = Pattern.compile("db-[0-9]{1,9}-[0-9a-f]{32}");
+    private static final Codec<TopicSummary> TOPICS = Codec.of(TopicSummary.class);
 
     public SleepingKeys {
         numbered = List.copyOf(numbered);
@@ -44,13 +48,24 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
      *
      * @param secrets the value of {@link HiddenKeyspace#SECRETS}; empty if there is none
      */
-    public record Hidden(long firstAlarm, Bytes secrets) {
-        public static final Hidden NONE = new Hidden(Alarms.NEVER, Bytes.EMPTY);
+    public record Hidden(long firstAlarm, Bytes secrets, TopicSummary topics) {
+        public static final Hidden NONE = new Hidden(Alarms.NEVER, Bytes.EMPTY, TopicSummary.NONE);
 
         @Override
         public String toString() {
             return "first alarm at " + firstAlarm;
         }
+    }
+
+    /** This stub with another list of segments, which is its only part that can be large. */
+    public SleepingKeys withSegments(List<Segment> segments) {
+        Hidden changed = new Hidden(hidden.firstAlarm, hidden.secrets, hidden.topics.withSegments(segments));
+        return new SleepingKeys(database, digest, firstExpiry, changed, numbered);
+    }
+
+    /** Whether two stubs are equal but for their segments, which a peer's request leaves out. */
+    public boolean standsForSameKeys(SleepingKeys other) {
+        return withSegments(List.of()).equals(other.withSegments(List.of()));
     }
 
     public Counts countsOf(int number) {
@@ -101,7 +116,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
      * <pre>
      * stub   = database:varint digest:i64 i64 firstExpiry:i64 count:varint counts* [hidden]
      * counts = number:u8 size:varint bytes:varint expiring:varint fieldExpiring:varint meanExpiry:i64
-     * hidden = firstAlarm:i64 secrets:bytes      only if the counts include the hidden keyspace
+     * hidden = firstAlarm:i64 secrets:bytes topics:bytes      only if the counts include the hidden keyspace
      * </pre>
      */
     public void writeTo(ByteWriter out) {
@@ -121,6 +136,7 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
         if (hasHiddenKeys(numbered)) {
             out.i64(hidden.firstAlarm);
             out.bytes(hidden.secrets);
+            out.bytes(TOPICS.encode(hidden.topics));
         }
     }
 
@@ -139,8 +155,9 @@ public record SleepingKeys(int database, Digest digest, long firstExpiry, Hidden
         for (int left = in.count(); left > 0; left--) {
             numbered.add(new Counts(in.u8(), in.varint(), in.varint(), in.varint(), in.varint(), in.i64()));
         }
-        Hidden hidden =
-                hasHiddenKeys(numbered) ? new Hidden(in.i64(), in.bytes().copy()) : Hidden.NONE;
+        Hidden hidden = hasHiddenKeys(numbered)
+                ? new Hidden(in.i64(), in.bytes().copy(), TOPICS.decode(in.bytes()))
+                : Hidden.NONE;
         return new SleepingKeys((int) database, digest, firstExpiry, hidden, numbered);
     }
 }

@@ -27,6 +27,9 @@ final class DatabaseKeys extends DueHeap.Item {
     /** The earliest alarm among the hidden keys, whether or not the group serves them. */
     long firstAlarm = Alarms.NEVER;
 
+    /** When the topics' maintenance is due, whether or not the group serves them. */
+    long maintenanceMillis = Alarms.NEVER;
+
     // The remaining fields differ between replicas.
 
     /** The position among the resident databases. */
@@ -99,6 +102,30 @@ final class DatabaseKeys extends DueHeap.Item {
     void setAlarm(long millis) {
         firstAlarm = millis;
         all.reviewAlarm(id);
+    }
+
+    void setMaintenance(long millis) {
+        maintenanceMillis = millis;
+        all.reviewAlarm(id);
+    }
+
+    void segmentsChanged() {
+        all.topics.segmentsChanged();
+    }
+
+    /** Call before all hidden keys are removed, asleep or not. */
+    void beforeDropOfHiddenKeys() {
+        if (all.topics.memoryBytes(id) > 0) {
+            segmentsChanged();
+        }
+        setAlarm(Alarms.NEVER);
+        setMaintenance(Alarms.NEVER);
+    }
+
+    /** Null while the database is asleep, or has no hidden keys. */
+    GroupTopics.@Nullable Rows topicRows() {
+        NumberedKeys hidden = numbered[HiddenKeyspace.NUMBER];
+        return hidden == null ? null : hidden.topicRows;
     }
 
     /** The number of hidden keys, asleep or not. */

@@ -35,6 +35,7 @@ public final class Databases {
     /** Only of the databases whose hidden keys the group serves now. */
     final Alarms alarms;
 
+    final GroupTopics topics;
     final Residency residency;
     private final GroupKeys.Common common;
     private final OutboundKeys.Tracker outbound;
@@ -47,6 +48,7 @@ public final class Databases {
         this.memory = memory;
         this.auxiliary = group.auxiliary();
         this.alarms = new Alarms(group.effects()::alarmsChanged);
+        this.topics = new GroupTopics(byId, new Alarms(group.effects()::maintenanceChanged));
         this.outbound = group.outboundKeys();
         this.residency = new Residency(group, this, common.hash());
     }
@@ -91,8 +93,9 @@ public final class Databases {
     void set(DatabaseKeys owner, int number, NumberedKeys keys) {
         owner.numbered[number] = keys;
         outbound.attach(owner.id, number, keys);
-        if (number == HiddenKeyspace.NUMBER) {
+        if (keys.topicRows != null) {
             owner.setAlarm(keys.firstAlarm());
+            owner.setMaintenance(keys.topicRows.maintenanceMillis());
         }
     }
 
@@ -135,12 +138,12 @@ public final class Databases {
     void drop(DatabaseKeys owner, int number) {
         NumberedKeys keys = owner.numbered[number];
         if (keys != null) {
+            if (number == HiddenKeyspace.NUMBER) {
+                owner.beforeDropOfHiddenKeys();
+            }
             owner.count(-keys.table.size(), -keys.memoryBytes());
             detach(owner, number);
             owner.reschedule();
-            if (number == HiddenKeyspace.NUMBER) {
-                owner.setAlarm(Alarms.NEVER);
-            }
             if (owner.hasNoTable()) {
                 var _ = byId.remove(owner.id);
                 unlist(owner);
@@ -155,7 +158,7 @@ public final class Databases {
             return;
         }
         residency.discardFile(owner);
-        owner.setAlarm(Alarms.NEVER);
+        owner.beforeDropOfHiddenKeys();
         if (owner.stub != null) {
             count(-owner.size, -owner.bytes);
             var _ = byId.remove(id);
@@ -189,11 +192,12 @@ public final class Databases {
         return new KeysSnapshot(parts, sleepers, kept);
     }
 
-    /** Lists a database's earliest alarm, unless this is not its main group or a backup is being restored into it. */
+    /** Lists a database's alarms, unless this is not its main group or a backup is being restored into it. */
     void reviewAlarm(int id) {
         DatabaseKeys database = byId.get(id);
         boolean isServed = isMain(id) && !auxiliary.restoreLocks().isHeld(id);
         alarms.set(id, database != null && isServed ? database.firstAlarm : Alarms.NEVER);
+        topics.maintenance().set(id, database != null && isServed ? database.maintenanceMillis : Alarms.NEVER);
     }
 
     /** Whether this is a database's main group, whose hidden keys are the valid ones. */
@@ -219,6 +223,10 @@ public final class Databases {
     public long hiddenBytes(int id) {
         DatabaseKeys database = byId.get(id);
         return database == null ? 0 : database.hiddenBytes();
+    }
+
+    public GroupTopics topics() {
+        return topics;
     }
 
     void count(long moreKeys, long moreBytes) {

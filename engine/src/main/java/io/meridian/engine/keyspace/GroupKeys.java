@@ -177,6 +177,7 @@ public final class GroupKeys {
     /** Takes over the node-local parts of the state that this one replaces: watchers, access clock and counters. */
     public void takeOver(GroupKeys earlier) {
         effects.takeOver(earlier.effects);
+        databases.topics.takeOver(earlier.databases.topics);
         useClock.copyFrom(earlier.useClock);
         removalCounts = earlier.removalCounts;
         residency().host(earlier.residency().host());

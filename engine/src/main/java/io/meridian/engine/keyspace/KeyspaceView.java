@@ -187,6 +187,9 @@ public interface KeyspaceView {
     /** The earliest alarm of each database whose hidden keys the group serves, for reading only. It wakes none. */
     Alarms alarms();
 
+    /** What the group holds of the topics of all databases. It wakes none. */
+    GroupTopics topics();
+
     /** See {@link AuxiliaryState#chargedBytes}. */
     long auxiliaryBytes();
 

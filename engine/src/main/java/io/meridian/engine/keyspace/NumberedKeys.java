@@ -22,6 +22,9 @@ final class NumberedKeys {
     /** The slots in the order of their keys; null unless this is the hidden keyspace. */
     final @Nullable SortedIndex index;
 
+    /** Null unless this is the hidden keyspace. */
+    final GroupTopics.@Nullable Rows topicRows;
+
     private final RemovalHistory removals;
     private final DatabaseKeys owner;
     private final InPlaceChanges inPlace;
@@ -68,6 +71,7 @@ final class NumberedKeys {
         this.expiries = expiries;
         this.fieldExpiries = fieldExpiries;
         this.index = index;
+        this.topicRows = index == null ? null : new GroupTopics.Rows(index, owner);
         this.stamps = new AccessStamps(common.useClock(), owner.id);
         this.removals = common.removals();
         this.owner = owner;
@@ -128,7 +132,7 @@ final class NumberedKeys {
         reschedule();
         if (index != null) {
             index.put(key, slot);
-            afterHiddenChange(key);
+            afterHiddenChange(key, old, slot);
         }
         return old;
     }
@@ -146,7 +150,7 @@ final class NumberedKeys {
                 removals.removed(tag, Slot.version(old));
             } else {
                 index.remove(key);
-                afterHiddenChange(key);
+                afterHiddenChange(key, old, null);
             }
             count(-1, -Slot.memoryBytes(old));
             removeFromIndexes(old);
@@ -155,9 +159,11 @@ final class NumberedKeys {
         return old;
     }
 
-    private void afterHiddenChange(Bytes key) {
+    private void afterHiddenChange(Bytes key, @Nullable Object before, @Nullable Object after) {
         if (key.at(0) == Alarms.TAG) {
             owner.setAlarm(firstAlarm());
+        } else if (topicRows != null) {
+            topicRows.changed(key, before, after);
         }
     }
 

@@ -253,6 +253,11 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     }
 
     @Override
+    public GroupTopics topics() {
+        return keys.databases().topics;
+    }
+
+    @Override
     public long auxiliaryBytes() {
         return keys.auxiliary().chargedBytes(database);
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.DueHeap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -192,7 +193,7 @@ public final class Residency {
         DatabaseKeys keys = databases.find(database);
         boolean isPossible = keys != null && keys.stub == null && keys.size > 0 && database != pinned;
         return isPossible && group.featureLevel() >= FeatureLevels.LEVEL_3
-                ? new Departure(Objects.requireNonNull(keys))
+                ? new Departure(Objects.requireNonNull(keys), databases.topics.summary(database))
                 : null;
     }
 
@@ -210,12 +211,12 @@ public final class Residency {
         private final List<SleepingKeys.Counts> counts = new ArrayList<>();
         private final KeysSnapshot keys;
 
-        private Departure(DatabaseKeys database) {
+        private Departure(DatabaseKeys database, TopicSummary topics) {
             this.database = database;
             this.changes = database.changes;
             this.bytes = database.bytes;
             this.firstExpiry = database.dueMillis();
-            this.hidden = new SleepingKeys.Hidden(database.firstAlarm, database.secrets());
+            this.hidden = new SleepingKeys.Hidden(database.firstAlarm, database.secrets(), topics);
             this.file = database.file;
             List<SnapshotPart> parts = new ArrayList<>();
             KeysSnapshot.RetainedBytes none = new KeysSnapshot.RetainedBytes();
@@ -263,7 +264,9 @@ public final class Residency {
 
         /** The stub, given the digest of all keys. Needs no lock. */
         public SleepingKeys stub(Digest digest) {
-            return new SleepingKeys(database.id, digest, firstExpiry, hidden, counts);
+            // The copy decodes the segments, so that the stub does not keep their rows in memory.
+            return new SleepingKeys(database.id, digest, firstExpiry, hidden, counts)
+                    .withSegments(List.copyOf(hidden.topics().segments()));
         }
     }
 
@@ -304,6 +307,7 @@ public final class Residency {
         DatabaseKeys database = databases.findOrAdd(stub.database());
         database.count(stub.size(), stub.bytes());
         database.setAlarm(stub.hidden().firstAlarm());
+        database.setMaintenance(stub.hidden().topics().maintenanceMillis());
         replaceWithStub(database, stub);
     }
 

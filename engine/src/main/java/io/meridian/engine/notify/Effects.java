@@ -168,6 +168,9 @@ public final class Effects {
     /** The pseudo-key that changes when an alarm of any database has become earlier. */
     public static final Name ALARMS = new Name(0, -2, Bytes.EMPTY);
 
+    /** The pseudo-key that changes when the maintenance of any database's topics is due earlier. */
+    public static final Name MAINTENANCE = new Name(0, -4, Bytes.EMPTY);
+
     /** The approximate limit on the reported changes of one entry, per database. */
     private static final long CHANGE_BYTES_MAX = 32L << 20;
 
@@ -391,6 +394,13 @@ public final class Effects {
     public void alarmsChanged() {
         if (watched.contains(ALARMS)) {
             changed.add(ALARMS);
+        }
+    }
+
+    /** Records a change of {@link #MAINTENANCE}. */
+    public void maintenanceChanged() {
+        if (watched.contains(MAINTENANCE)) {
+            changed.add(MAINTENANCE);
         }
     }
 

@@ -121,14 +121,33 @@ public final class SortedIndex {
         return near(key, -1);
     }
 
+    /** A copy of the items from one key up to but excluding another. */
+    public List<Object> between(Bytes from, Bytes until) {
+        List<Object> items = new ArrayList<>();
+        int first = pageOf(from);
+        int last = pageOf(until);
+        for (int index = first; index <= last && index < pages.size(); index++) {
+            Page page = pages.get(index);
+            int end = index == last ? ceilingIn(page, until) : page.size;
+            for (int position = index == first ? ceilingIn(page, from) : 0; position < end; position++) {
+                items.add(page.at(position));
+            }
+        }
+        return items;
+    }
+
+    private int ceilingIn(Page page, Bytes key) {
+        int found = positionOf(page, key);
+        return found < 0 ? ~found : found;
+    }
+
     private @Nullable Object near(Bytes key, int offset) {
         if (pages.isEmpty()) {
             return null;
         }
         int index = pageOf(key);
         Page page = pages.get(index);
-        int found = positionOf(page, key);
-        int position = (found < 0 ? ~found : found) + offset;
+        int position = ceilingIn(page, key) + offset;
         if (position < 0) {
             return index == 0 ? null : pages.get(index - 1).at(pages.get(index - 1).size - 1);
         }

@@ -13,6 +13,7 @@ import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.engine.topic.model.TopicTotals;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,11 +103,11 @@ public final class TopicState {
     }
 
     public TopicTotals totals() {
-        return tables.find(TopicTables.TOTALS, Key.ROOT).orElse(TopicTotals.NONE);
+        return tables.find(TopicSummary.TOTALS, Key.ROOT).orElse(TopicTotals.NONE);
     }
 
     public void changeTotals(UnaryOperator<TopicTotals> change) {
-        tables.put(TopicTables.TOTALS, Key.ROOT, change.apply(totals()));
+        tables.put(TopicSummary.TOTALS, Key.ROOT, change.apply(totals()));
     }
 
     /** A number that is higher than all earlier ones of this database. */
@@ -122,8 +123,8 @@ public final class TopicState {
 
     /** Makes the leader run the maintenance at this time, or earlier. */
     public void maintainBy(long millis) {
-        if (millis < tables.find(TopicTables.MAINTENANCE, Key.ROOT).orElse(Long.MAX_VALUE)) {
-            tables.put(TopicTables.MAINTENANCE, Key.ROOT, millis);
+        if (millis < tables.find(TopicSummary.MAINTENANCE, Key.ROOT).orElse(Long.MAX_VALUE)) {
+            tables.put(TopicSummary.MAINTENANCE, Key.ROOT, millis);
         }
     }
 

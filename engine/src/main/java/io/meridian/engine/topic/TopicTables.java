@@ -6,13 +6,10 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.Topic;
-import io.meridian.engine.topic.model.TopicTotals;
+import io.meridian.engine.topic.model.TopicSummary;
 
-/** The tables of topics and partitions. Their segments are in {@link Segment#TABLE}. */
+/** The tables of topics and partitions, except {@link Segment#TABLE} and those of {@link TopicSummary}. */
 final class TopicTables {
-    /** Has one row. */
-    static final Table<TopicTotals> TOTALS = Table.of(129, TopicTotals.class);
-
     /** By name. */
     static final Table<Topic> TOPICS = Table.of(130, Topic.class);
 
@@ -27,9 +24,6 @@ final class TopicTables {
 
     /** An index of the producers: their period, and then their key. */
     static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
-
-    /** Has one row, while there is work for {@code Maintain}: when that is due. */
-    static final Table<Long> MAINTENANCE = Table.of(135, Long.class);
 
     private TopicTables() {}
 }

@@ -385,7 +385,7 @@ public final class ReplicaSleep implements Residency.Host {
     void writeCopy(SleepingKeys wanted) throws IOException {
         Optional<Departure> departure =
                 state.read(held -> Optional.ofNullable(held.residency().beginSleep(wanted.database())));
-        if (departure.isPresent() && departure.get().stub(wanted.digest()).equals(wanted)) {
+        if (departure.isPresent() && departure.get().stub(wanted.digest()).standsForSameKeys(wanted)) {
             fileFor(wanted.database(), departure.get(), Urgency.LOW).ifPresent(file -> folder.release(file, true));
         }
     }

@@ -41,7 +41,8 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
             return false;
         }
         ByteWriter encoded = new ByteWriter(64);
-        stub.writeTo(encoded);
+        // The peer identifies the file by the digest, and each request repeats the stub.
+        stub.withSegments(List.of()).writeTo(encoded);
         SleepFileRequest.Builder request = SleepFileRequest.newBuilder()
                 .setHello(context.transport().self().helloTo(peer))
                 .setGroup(group)

@@ -300,8 +300,9 @@ public final class SleepRepair {
             folder.release(stub, true);
             return true;
         }
-        if (stub.equals(sleep.stubOf(stub.database()))) {
-            report(stub, problem.get());
+        SleepingKeys own = sleep.stubOf(stub.database());
+        if (own != null && own.standsForSameKeys(stub)) {
+            report(own, problem.get());
             return false;
         }
         sleep.writeCopy(stub);

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.keyspace;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.ordered.Alarms;
+import io.meridian.engine.ordered.SortedIndex;
+import io.meridian.engine.ordered.Table;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.TopicSummary;
+import io.meridian.engine.topic.model.TopicTotals;
+import io.meridian.engine.value.StringValue;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a group holds of its databases' topics, including sleeping databases and copies that a move is bringing in or
+ * has left behind. No method wakes a database.
+ *
+ * <p>Methods need the group's shared lock unless they say otherwise. Their results stay valid after it is released.
+ */
+public final class GroupTopics {
+    private final DatabaseMap<DatabaseKeys> databases;
+    private final Alarms maintenance;
+    private final AtomicLong segmentsVersion = new AtomicLong();
+
+    GroupTopics(DatabaseMap<DatabaseKeys> databases, Alarms maintenance) {
+        this.databases = databases;
+        this.maintenance = maintenance;
+    }
+
+    /**
+     * A number that rises whenever a segment may have been added or removed, but not when one grows. It differs between
+     * replicas, and continues across a snapshot install. Needs no lock.
+     */
+    public long segmentsVersion() {
+        return segmentsVersion.get();
+    }
+
+    void segmentsChanged() {
+        segmentsVersion.incrementAndGet();
+    }
+
+    void takeOver(GroupTopics earlier) {
+        segmentsVersion.addAndGet(earlier.segmentsVersion() + 1);
+    }
+
+    /** A database's segments, by topic, partition and offset. The list decodes lazily, so read it without the lock. */
+    public List<Segment> segments(int database) {
+        return read(database, Rows::segments, TopicSummary::segments);
+    }
+
+    /** {@link #segments(int)} of each database that has any, in ascending order of id. */
+    public Map<Integer, List<Segment>> segments() {
+        Map<Integer, List<Segment>> all = new TreeMap<>();
+        databases.forEach((_, id) -> {
+            List<Segment> segments = segments(id);
+            if (!segments.isEmpty()) {
+                all.put(id, segments);
+            }
+        });
+        return all;
+    }
+
+    /** A database's counters, such as its disk bytes. While a move brings it in, they need not match its segments. */
+    public TopicTotals totals(int database) {
+        return read(database, Rows::totals, TopicSummary::totals);
+    }
+
+    /** The part of {@link Databases#hiddenBytes} that belongs to topics. */
+    public long memoryBytes(int database) {
+        return read(database, Rows::memoryBytes, TopicSummary::memoryBytes);
+    }
+
+    /** When {@code Maintain} is due, for each database whose hidden keys the group serves. Read it under the lock. */
+    public Alarms maintenance() {
+        return maintenance;
+    }
+
+    TopicSummary summary(int database) {
+        return read(database, Rows::summary, summary -> summary);
+    }
+
+    private <T> T read(int id, Function<Rows, T> awake, Function<TopicSummary, T> asleep) {
+        DatabaseKeys database = databases.get(id);
+        Rows rows = database == null ? null : database.topicRows();
+        if (rows != null) {
+            return awake.apply(rows);
+        }
+        SleepingKeys stub = database == null ? null : database.stub;
+        return asleep.apply(stub == null ? TopicSummary.NONE : stub.hidden().topics());
+    }
+
+    /** The hidden keys that belong to the topics of a resident database, read without a command. */
+    static final class Rows {
+        private final SortedIndex index;
+        private final DatabaseKeys owner;
+        private long memoryBytes;
+
+        Rows(SortedIndex index, DatabaseKeys owner) {
+            this.index = index;
+            this.owner = owner;
+            for (Object slot : index.between(keyOf(Segment.FIRST_TOPIC_TAG), keyOf(Table.INCOMPLETE_TAG))) {
+                memoryBytes += bytesOf(slot);
+            }
+        }
+
+        /** Follows a change of any hidden key, which the index already has. */
+        void changed(Bytes key, @Nullable Object before, @Nullable Object after) {
+            int tag = key.at(0) & 0xFF;
+            if (tag < Segment.FIRST_TOPIC_TAG || tag == Table.INCOMPLETE_TAG) {
+                return;
+            }
+            memoryBytes += bytesOf(after) - bytesOf(before);
+            if (tag == TopicSummary.MAINTENANCE.tag()) {
+                owner.setMaintenance(maintenanceMillis());
+            } else if (tag == Segment.TABLE.tag() && !isSameSegment(before, after)) {
+                owner.segmentsChanged();
+            }
+        }
+
+        /** Compaction and moves may put another segment under an existing key. */
+        private static boolean isSameSegment(@Nullable Object before, @Nullable Object after) {
+            return before != null
+                    && after != null
+                    && decode(Segment.TABLE, before).id()
+                            == decode(Segment.TABLE, after).id();
+        }
+
+        long memoryBytes() {
+            return memoryBytes;
+        }
+
+        long maintenanceMillis() {
+            return onlyRowOf(TopicSummary.MAINTENANCE, Alarms.NEVER);
+        }
+
+        TopicTotals totals() {
+            return onlyRowOf(TopicSummary.TOTALS, TopicTotals.NONE);
+        }
+
+        /** Copies only references to the rows, which never change. The list decodes them when it is read. */
+        List<Segment> segments() {
+            List<Object> slots = slotsOf(Segment.TABLE);
+            return new AbstractList<>() {
+                @Override
+                public Segment get(int position) {
+                    return decode(Segment.TABLE, slots.get(position));
+                }
+
+                @Override
+                public int size() {
+                    return slots.size();
+                }
+            };
+        }
+
+        TopicSummary summary() {
+            return new TopicSummary(totals(), memoryBytes, maintenanceMillis(), segments());
+        }
+
+        private <V> V onlyRowOf(Table<V> table, V absent) {
+            List<Object> slots = slotsOf(table);
+            return slots.isEmpty() ? absent : decode(table, slots.getFirst());
+        }
+
+        private List<Object> slotsOf(Table<?> table) {
+            return index.between(keyOf(table.tag()), keyOf(table.tag() + 1));
+        }
+
+        private static Bytes keyOf(int tag) {
+            return Bytes.of(new byte[] {(byte) tag});
+        }
+
+        private static <V> V decode(Table<V> table, Object slot) {
+            return table.codec().decode(((StringValue) Slot.value(slot)).peek());
+        }
+
+        private static long bytesOf(@Nullable Object slot) {
+            return slot == null ? 0 : Slot.memoryBytes(slot) + SortedIndex.ITEM_BYTES;
+        }
+    }
+}
