@@ -517,6 +517,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         raft.stop();
         leadership.stop("the node is closing");
         progress.close();
+        parts.closeSegments();
     }
 
     /** Does the replica's periodic work that needs no disk access. Call it on every tick of the store. */
@@ -566,7 +567,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** The age of the replica's disk write in progress; 0 if there is none. */
     long writingNanos() {
-        return raft.storage().writingNanos();
+        return Math.max(raft.storage().writingNanos(), parts.segments.writer().writingNanos());
     }
 
     /** Handles this group's staleness probes and their answers. */

@@ -14,7 +14,9 @@ import io.meridian.store.eviction.Evictions;
 import io.meridian.store.eviction.KeyUsageTicker;
 import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.expiry.SleeperExpiry;
+import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
+import io.meridian.store.files.StoreException;
 import io.meridian.store.leader.Followers;
 import io.meridian.store.leader.GroupFeatureLevel;
 import io.meridian.store.leader.LeaderTransfer;
@@ -39,6 +41,7 @@ import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
 import io.meridian.store.read.ReadQuorum;
+import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileClient;
@@ -49,6 +52,7 @@ import io.meridian.store.state.AppliedState;
 import io.meridian.store.state.EffectListeners;
 import io.meridian.store.time.GroupClock;
 import io.meridian.store.time.NodeClock;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -64,6 +68,7 @@ final class ReplicaParts {
     final AppliedState state;
     final EffectListeners effectListeners = new EffectListeners();
     final ReplicaSleep sleep;
+    final SegmentFolder segments;
     final SleepGate gate;
     final SleeperExpiry sleeperExpiry;
     final Applier applier;
@@ -108,6 +113,10 @@ final class ReplicaParts {
                 new AppliedState(group, context.commands(), clock, context.walkMemory(), nodeClock, context.random());
         this.sleep =
                 new ReplicaSleep(group, folder, state, scheduler, new SleepFileClient(context, this::desiredMembers));
+        this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
+        ReplicaSegments owner =
+                new ReplicaSegments(state, freshness, sleep, context.disk(), this::isOnDisk, this::stop);
+        this.segments = context.segments().newFolder(folder.segments(), owner);
         SnapshotFiles files = new SnapshotFiles(
                 group,
                 context.background(),
@@ -115,8 +124,8 @@ final class ReplicaParts {
                 counters,
                 bytes -> context.memory().fits(bytes + scheduler.reclaimableBytes()),
                 sleep,
+                segments,
                 nodeClock);
-        this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
         state.watch(effectListeners.names());
         this.applier =
                 new Applier(group, context.commands(), state, counters, files, waiters, effectListeners, nodeClock);
@@ -202,6 +211,31 @@ final class ReplicaParts {
                 context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
+    }
+
+    /** Call it before Raft starts. */
+    void openFiles() throws StoreException {
+        String group = desiredMembers().group();
+        try {
+            context.segments().open(group, segments);
+        } catch (IOException failed) {
+            throw new StoreException(
+                    "the segment files of group " + group + " cannot be used: " + FileErrors.text(failed), failed);
+        }
+        sleep.open();
+    }
+
+    /** Call it after Raft has stopped. */
+    void closeSegments() {
+        context.segments().close(desiredMembers().group(), segments);
+    }
+
+    private boolean isOnDisk(long index) {
+        return raft.isStarted() && raft.hasOnDisk(index);
+    }
+
+    private void stop(String reason) {
+        applier.stop(reason);
     }
 
     /** Applier thread only, which would learn of the step-down only after its current entry. */

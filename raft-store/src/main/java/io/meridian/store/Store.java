@@ -30,6 +30,7 @@ import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftSettings;
+import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
@@ -144,6 +145,7 @@ public final class Store implements AutoCloseable {
                 memory,
                 walkMemory,
                 pauses,
+                new NodeSegments(clock, environment.background()),
                 environment.timers(),
                 environment.alarms(),
                 environment.background());
@@ -269,11 +271,12 @@ public final class Store implements AutoCloseable {
         Replica replica = new Replica(
                 context, membership, folder, peerDisks, peerMemory, sleep, () -> NodeAgreedClock.micros(this));
         replica.members().setDesired(membership, preferredLeader);
-        replica.sleep().open();
+        replica.parts().openFiles();
         try {
             replica.start();
         } catch (StoreException | RuntimeException failed) {
             replica.sleep().close();
+            replica.parts().closeSegments();
             throw failed;
         }
         if (!replica.members().hasDiverged()) {
@@ -411,6 +414,11 @@ public final class Store implements AutoCloseable {
         return sleep;
     }
 
+    /** The files with the records of topics. */
+    public NodeSegments segments() {
+        return context.segments();
+    }
+
     /** Whether a database has keys on this node, and all of them are asleep. */
     public boolean isAsleep(int database) {
         return replicas.values().stream().anyMatch(replica -> replica.sleep().stubOf(database) != null)
@@ -473,6 +481,7 @@ public final class Store implements AutoCloseable {
         memoryBytesPeak.accumulate(memoryBytes());
         memory.rebalance(this::memoryByDatabase);
         sleep.tick();
+        Callbacks.run(segments()::tick);
         if (peerMemory.hasReports()) {
             peerMemory.recompute(StalenessProbe.memoryOf(replicas.values()));
         }

@@ -8,6 +8,7 @@ import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
+import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
@@ -39,6 +40,7 @@ public record StoreContext(
         MemoryBudget memory,
         WalkBudget walkMemory,
         MemoryPauses pauses,
+        NodeSegments segments,
         ScheduledExecutorService timers,
         ScheduledExecutorService alarms,
         Executor background) {

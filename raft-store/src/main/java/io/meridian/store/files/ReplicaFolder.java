@@ -348,6 +348,11 @@ public final class ReplicaFolder {
         return directory.resolve("sleeping");
     }
 
+    /** The folder with the segment files of topics; it may not exist. */
+    public Path segments() {
+        return directory.resolve("topics");
+    }
+
     /** Whether the replica has persisted a term or a vote. */
     public boolean hasVoted() {
         return Files.exists(voteFile());

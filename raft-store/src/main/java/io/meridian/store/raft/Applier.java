@@ -24,6 +24,7 @@ import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.memory.MemoryPauses;
 import io.meridian.store.propose.Proposal;
+import io.meridian.store.segment.SegmentWriter;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.sleep.WakeException;
@@ -77,6 +78,7 @@ public final class Applier extends StateMachineAdapter {
     private final ReplicaCounters counters;
     private final SnapshotFiles snapshots;
     private final ReplicaSleep sleep;
+    private final SegmentWriter segments;
     private final Runnable afterEntry;
     private final AppliedWaiters waiters;
     private final EffectListeners effectListeners;
@@ -115,6 +117,7 @@ public final class Applier extends StateMachineAdapter {
         state.inspect(held -> held.effects().countChangesIn(counters.unsavedChanges()));
         this.snapshots = snapshots;
         this.sleep = snapshots.sleep();
+        this.segments = snapshots.segments().writer();
         this.afterEntry = sleep::afterEntry;
         this.waiters = waiters;
         this.effectListeners = effectListeners;
@@ -261,10 +264,17 @@ public final class Applier extends StateMachineAdapter {
         entries.next();
     }
 
-    private Effects.Taken apply(long index, ByteBuffer data, @Nullable Proposal proposal) {
+    private Effects.Taken apply(long index, ByteBuffer data, @Nullable Proposal proposal) throws IOException {
         Bytes entry = Bytes.of(data.array(), data.arrayOffset() + data.position(), data.remaining());
         long startedNanos = THREADS.getCurrentThreadCpuTime();
-        Effects.Taken effects = state.apply(index, entry, proposal == null ? List.of() : proposal.batches);
+        Effects.Taken effects;
+        segments.beginEntry();
+        try {
+            effects = state.apply(index, entry, proposal == null ? List.of() : proposal.batches);
+            segments.write(state.takeAppends());
+        } finally {
+            segments.endEntry();
+        }
         counters.entries.increment();
         counters.entryBytes.add(entry.length());
         sinceSnapshot.add(
@@ -419,6 +429,7 @@ public final class Applier extends StateMachineAdapter {
             return false;
         }
         sleep.folder().sweepSoon();
+        snapshots.segments().stateReplaced();
         var _ = sinceSnapshot.reset(state.memory().pinnedBytes());
         effectListeners.missed();
         waiters.reached(index);

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An applier's wait for the disk space to put databases to sleep. It is reported, and the node leaves the leadership to
- * others meanwhile. Applier thread only, except for {@link #reason}.
+ * An applier's wait for the disk, to put databases to sleep or to write a segment. It is reported, and the node leaves
+ * the leadership to others meanwhile. Applier thread only, except for {@link #reason}.
  */
-final class DiskStall {
+public final class DiskStall {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStall.class);
 
     private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -51,6 +51,16 @@ final class DiskStall {
 
     /** Starts or continues the wait, after databases with this many bytes could not be written. */
     void record(long bytes) {
+        long missing = disk.bytesMissingAsLastResort(bytes);
+        record("the heap is full, and "
+                + (missing > 0
+                        ? "the disk needs about " + Math.ceilDiv(missing, 1 << 20) + " MiB more"
+                        : "no file can be written")
+                + " to put databases to sleep");
+    }
+
+    /** Starts or continues the wait. */
+    public void record(String cause) {
         long now = clock.nanos();
         if (reason == null) {
             disk.countStalledReplicas(1);
@@ -58,12 +68,7 @@ final class DiskStall {
             resignedNanos = now;
             pauseNanos = 0;
         }
-        long missing = disk.bytesMissingAsLastResort(bytes);
-        String text = "the replica of group " + group + " has stopped applying its log: the heap is full, and "
-                + (missing > 0
-                        ? "the disk needs about " + Math.ceilDiv(missing, 1 << 20) + " MiB more"
-                        : "no file can be written")
-                + " to put databases to sleep";
+        String text = "the replica of group " + group + " has stopped applying its log: " + cause;
         reason = text;
         if (now - loggedNanos >= LOG_NANOS) {
             loggedNanos = now;
@@ -77,7 +82,7 @@ final class DiskStall {
     }
 
     /** Ends the wait, if there is one. */
-    void end(boolean hasRoom) {
+    public void end(boolean hasRoom) {
         if (reason != null) {
             reason = null;
             disk.countStalledReplicas(-1);

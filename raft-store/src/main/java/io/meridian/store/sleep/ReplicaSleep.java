@@ -145,7 +145,7 @@ public final class ReplicaSleep implements Residency.Host {
         stall.resignWith(action);
     }
 
-    DiskStall stall() {
+    public DiskStall stall() {
         return stall;
     }
 

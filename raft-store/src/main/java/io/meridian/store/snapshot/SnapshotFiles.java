@@ -15,6 +15,7 @@ import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.common.DaemonThreads;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.files.DiskSpace;
+import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.snapshot.PartialSnapshot.Description;
 import io.meridian.store.state.AppliedState;
@@ -58,6 +59,7 @@ public final class SnapshotFiles {
     private final LongPredicate hasSpace;
     private final ReplicaSleep sleep;
     private final SnapshotSleepers sleepers;
+    private final SegmentFolder segments;
     // The last snapshot saved or loaded.
     private volatile Size newest = new Size(0, 0);
     // The bytes of the snapshot being saved, until it becomes the newest and older ones are deleted.
@@ -71,9 +73,11 @@ public final class SnapshotFiles {
             ReplicaCounters counters,
             LongPredicate hasSpace,
             ReplicaSleep sleep,
+            SegmentFolder segments,
             NodeClock nodeClock) {
         this.sleep = sleep;
         this.sleepers = new SnapshotSleepers(sleep);
+        this.segments = segments;
         this.group = group;
         this.background = background;
         this.disk = disk;
@@ -97,6 +101,10 @@ public final class SnapshotFiles {
 
     public ReplicaSleep sleep() {
         return sleep;
+    }
+
+    public SegmentFolder segments() {
+        return segments;
     }
 
     /** The size of the last snapshot saved or loaded; 0 if there is none. */
@@ -147,6 +155,8 @@ public final class SnapshotFiles {
             // Closed early, because the walk retains old values.
             state.close(cursor);
             sleepers.save(cursor.keys().sleepers(), writer);
+            // The snapshot only names the segments, and the log that has their batches is compacted next.
+            segments.sync();
             newest = new Size(bytes, memoryBytes);
             counters.snapshotsSaved.increment();
             counters.hasSnapshotFailed.set(false);

@@ -26,6 +26,7 @@ import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.lock.GroupLock;
 import io.meridian.store.lock.RecentWriters;
 import io.meridian.store.memory.GroupWalks;
@@ -454,6 +455,11 @@ public final class AppliedState {
             isPartlyApplied = !isComplete;
             entryLock.unlock();
         }
+    }
+
+    /** Returns, once, what the last entry has added to segments. Applier thread only; needs no lock. */
+    public List<SegmentAppend> takeAppends() {
+        return state.effects().takeAppends();
     }
 
     /** Updates the memory accounting of the running walk. Needs the exclusive lock. */

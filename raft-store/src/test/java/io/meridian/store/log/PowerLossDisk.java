@@ -3,7 +3,7 @@ package io.meridian.store.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.EOFException;
+import io.meridian.store.segment.SegmentDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * An in-memory disk that guarantees only what {@link LogDisk} promises: an arbitrary subset of the unsynced sectors and
- * directory changes survives a power loss. Not thread-safe.
+ * An in-memory disk that guarantees only what {@link LogDisk} and {@link SegmentDisk} promise: an arbitrary subset of
+ * the unsynced sectors and directory changes survives a power loss. Not thread-safe.
  */
-final class PowerLossDisk implements LogDisk {
+public final class PowerLossDisk implements LogDisk, SegmentDisk {
     private static final int SECTOR_BYTES = 512;
 
     private final Random random;
@@ -37,26 +37,26 @@ final class PowerLossDisk implements LogDisk {
     }
 
     /** Thrown by the operation at which the process dies or the disk is full. */
-    static final class Interrupted extends IOException {
+    public static final class Interrupted extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    PowerLossDisk(Random random) {
+    public PowerLossDisk(Random random) {
         this.random = random;
     }
 
     /** After this many operations one is left half done, and all later ones fail. */
-    void failAfter(int steps) {
+    public void failAfter(int steps) {
         stepsLeft = steps;
     }
 
     /** Restarts the process, which sees everything that the previous one wrote, synced or not. */
-    void restart() {
+    public void restart() {
         stepsLeft = Long.MAX_VALUE;
     }
 
     /** Restarts the machine. */
-    void losePower() {
+    public void losePower() {
         restart();
         unsynced.stream().filter(_ -> random.nextBoolean()).forEach(change -> change.accept(lasting));
         unsynced.clear();
@@ -67,19 +67,19 @@ final class PowerLossDisk implements LogDisk {
     private void tear(Content file) {
         byte[] left = Arrays.copyOf(file.lasting, random.nextBoolean() ? file.lasting.length : file.shown.length);
         for (int from = 0; from < left.length; from += SECTOR_BYTES) {
-            int to = from + SECTOR_BYTES;
+            int to = Math.min(from + SECTOR_BYTES, left.length);
             if (Arrays.equals(left, from, to, file.shown, from, to)) {
                 continue;
             }
             if (random.nextInt(4) > 0) {
-                System.arraycopy(file.shown, from, left, from, SECTOR_BYTES);
+                System.arraycopy(file.shown, from, left, from, to - from);
                 continue;
             }
             tornSectors++;
             if (from >= file.lasting.length && random.nextBoolean()) {
                 byte[] ofAnotherFile = new byte[SECTOR_BYTES];
                 random.nextBytes(ofAnotherFile);
-                System.arraycopy(ofAnotherFile, 0, left, from, SECTOR_BYTES);
+                System.arraycopy(ofAnotherFile, 0, left, from, to - from);
             }
         }
         file.shown = left;
@@ -90,7 +90,7 @@ final class PowerLossDisk implements LogDisk {
         return writes;
     }
 
-    int tornSectors() {
+    public int tornSectors() {
         return tornSectors;
     }
 
@@ -138,7 +138,7 @@ final class PowerLossDisk implements LogDisk {
     @Override
     public void read(String name, long position, byte[] into, int length) throws IOException {
         if (position + length > size(name)) {
-            throw new EOFException(name);
+            throw new UnreadableException(name);
         }
         System.arraycopy(file(name).shown, (int) position, into, 0, length);
     }
@@ -173,6 +173,20 @@ final class PowerLossDisk implements LogDisk {
         step();
         writes++;
         file.lasting = file.shown;
+    }
+
+    @Override
+    public void write(String name, long position, ByteBuffer bytes) throws IOException {
+        if (!shown.containsKey(name)) {
+            create(name).close();
+        }
+        Content file = file(name);
+        if (stepsLeft >= 0) {
+            int length = stepsLeft == 0 ? random.nextInt(bytes.remaining() + 1) : bytes.remaining();
+            file.shown = Arrays.copyOf(file.shown, Math.max(file.shown.length, (int) position + length));
+            bytes.get(file.shown, (int) position, length);
+        }
+        step();
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.memory.WalkBudget;
+import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.segment.TestOwner;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileSource;
 import io.meridian.store.sleep.SleepScheduler;
@@ -57,6 +59,8 @@ public final class StandaloneApplier {
                         counters,
                         _ -> true,
                         sleep(disk),
+                        new NodeSegments(NodeClock.ofSystem(), background)
+                                .newFolder(disk.resolve("topics"), new TestOwner()),
                         NodeClock.ofSystem()),
                 new AppliedWaiters(),
                 new EffectListeners(),

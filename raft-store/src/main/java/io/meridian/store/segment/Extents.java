@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * An immutable set of ranges of one segment. An intact file has a single one.
+ *
+ * @param all in order; none is empty, and no two touch
+ */
+record Extents(List<Extent> all) {
+    static final Extents NONE = new Extents(List.of());
+
+    Extents plus(Extent added) {
+        List<Extent> result = new ArrayList<>(all.size() + 1);
+        Checkpoint start = added.start();
+        Checkpoint end = added.end();
+        for (Extent extent : all) {
+            if (extent.end().isBefore(start) || end.isBefore(extent.start())) {
+                result.add(extent);
+            } else {
+                start = extent.start().isBefore(start) ? extent.start() : start;
+                end = end.isBefore(extent.end()) ? extent.end() : end;
+            }
+        }
+        result.add(new Extent(start, end));
+        result.sort(Comparator.comparingLong(extent -> extent.start().position()));
+        return new Extents(result);
+    }
+
+    Extents plus(Extents added) {
+        Extents result = this;
+        for (Extent extent : added.all) {
+            result = result.plus(extent);
+        }
+        return result;
+    }
+
+    Extents minus(Extent removed) {
+        List<Extent> result = new ArrayList<>(all.size() + 1);
+        for (Extent extent : all) {
+            if (extent.start().isBefore(removed.start())) {
+                result.add(
+                        removed.start().isBefore(extent.end()) ? new Extent(extent.start(), removed.start()) : extent);
+            }
+            if (removed.end().isBefore(extent.end())) {
+                result.add(extent.start().isBefore(removed.end()) ? new Extent(removed.end(), extent.end()) : extent);
+            }
+        }
+        return new Extents(result);
+    }
+
+    /** The ranges before a checkpoint that this set lacks. */
+    List<Extent> gapsBefore(Checkpoint end) {
+        Extents gaps = end.position() == 0 ? NONE : NONE.plus(new Extent(Checkpoint.START, end));
+        for (Extent extent : all) {
+            gaps = gaps.minus(extent);
+        }
+        return gaps.all;
+    }
+}

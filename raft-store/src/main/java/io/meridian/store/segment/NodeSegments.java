@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.SegmentReader;
+import io.meridian.store.time.NodeClock;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segment folders of all replicas of a node, with their shared limits of open files and index memory. It reads from
+ * the local replica if that has the bytes, and otherwise from other nodes. Thread-safe.
+ */
+public final class NodeSegments implements SegmentReader {
+    private static final int IDLE_FILES_MAX = 1_024;
+
+    /** About 14 MB of heap, which index 32 GiB at the full density. */
+    static final int CHECKPOINTS_MAX = 1 << 18;
+
+    private final NodeClock clock;
+    private final Executor background;
+    private final OpenFiles openFiles = new OpenFiles(IDLE_FILES_MAX);
+    private final AtomicLong checkpoints = new AtomicLong();
+    private final Map<String, SegmentFolder> folders = new ConcurrentHashMap<>();
+    private volatile @Nullable SegmentReader peers;
+
+    private interface Read<T> {
+        T from(SegmentReader reader) throws IOException;
+    }
+
+    /** @param background runs the work that blocks on the disk */
+    public NodeSegments(NodeClock clock, Executor background) {
+        this.clock = clock;
+        this.background = background;
+    }
+
+    /** Sets where bytes are read that no local replica has. */
+    public void fallBackOn(SegmentReader otherNodes) {
+        peers = otherNodes;
+    }
+
+    /** Creates a replica's folder, which must be {@linkplain #open opened} before it is used. */
+    public SegmentFolder newFolder(Path directory, SegmentOwner owner) {
+        return new SegmentFolder(new FileSystemDisk(directory, openFiles), owner, checkpoints, clock);
+    }
+
+    /** Finds the files of a group's folder, and starts to serve them. */
+    public void open(String group, SegmentFolder folder) throws IOException {
+        folder.open();
+        folders.put(group, folder);
+    }
+
+    /** Closes the folder of a replica that applies no more entries. */
+    public void close(String group, SegmentFolder folder) {
+        folders.remove(group, folder);
+        folder.close();
+    }
+
+    /** The folder of the node's replica of a group, if it has one. */
+    public Optional<SegmentFolder> folder(String group) {
+        return Optional.ofNullable(folders.get(group));
+    }
+
+    @Override
+    public Bytes read(Location location, Range range) throws IOException {
+        return readAnywhere(location, reader -> reader.read(location, range));
+    }
+
+    @Override
+    public OptionalLong findByTime(Location location, long fromOffset, long millis) throws IOException {
+        return readAnywhere(location, reader -> reader.findByTime(location, fromOffset, millis));
+    }
+
+    private <T> T readAnywhere(Location location, Read<T> read) throws IOException {
+        SegmentFolder local = folders.get(location.group());
+        if (local == null) {
+            return readFromPeers(
+                    read, new MissingSegmentException("this node has no replica of group " + location.group()));
+        }
+        try {
+            return read.from(local);
+        } catch (MissingSegmentException missing) {
+            try {
+                // Also if the local state does not name the segment: the caller may have read a newer one.
+                return readFromPeers(read, missing);
+            } catch (IOException unavailable) {
+                if (local.isRemoved(location)) {
+                    SegmentName name = new SegmentName(
+                            location.database(), location.segment().id());
+                    throw new NoSuchFileException(name.fileName(), null, "the segment has been deleted");
+                }
+                throw unavailable;
+            }
+        }
+    }
+
+    private <T> T readFromPeers(Read<T> read, MissingSegmentException withoutPeers) throws IOException {
+        SegmentReader remote = peers;
+        if (remote == null) {
+            throw withoutPeers;
+        }
+        return read.from(remote);
+    }
+
+    /** The sum of {@link SegmentFolder#stats} over all replicas. */
+    public SegmentStats stats() {
+        return folders.values().stream().map(SegmentFolder::stats).reduce(SegmentStats.NONE, SegmentStats::plus);
+    }
+
+    /** Starts background work, and keeps the indexes within their limit. Call it on every tick; it does no I/O. */
+    public void tick() {
+        folders.values().forEach(folder -> folder.tick(background));
+        if (checkpoints.get() > CHECKPOINTS_MAX) {
+            folders.values().forEach(folder -> folder.files().forEach(SegmentFile::thinIndex));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader;
+import io.meridian.store.segment.LocalReads.Run;
+import io.meridian.store.time.NodeClock;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One replica's segment files. It reads only those, and throws {@link MissingSegmentException} for what they lack.
+ *
+ * <p>Thread-safe. Methods block on the disk unless they say otherwise, and must be called without the group's lock.
+ */
+public final class SegmentFolder implements SegmentReader {
+    private final SegmentOwner owner;
+    private final SegmentFiles files;
+    private final SegmentWriter writer;
+    private final LocalReads reads;
+    private final GapFiller gaps;
+    private final Inventory inventory;
+    private final Upkeep upkeep;
+
+    /** Provides the bytes of a segment from elsewhere. */
+    public interface Source {
+        /** Returns from one to {@code bytesMax} bytes that start at a position of the file. */
+        Bytes read(long position, int bytesMax) throws IOException;
+    }
+
+    /** Keeps files from being deleted until it is closed, once. */
+    public interface Hold extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** @param nodeCheckpoints counts the checkpoints in all indexes of the node */
+    SegmentFolder(SegmentDisk disk, SegmentOwner owner, AtomicLong nodeCheckpoints, NodeClock clock) {
+        this.owner = owner;
+        this.files = new SegmentFiles(disk, nodeCheckpoints, owner::stop);
+        this.writer = new SegmentWriter(files, owner, clock);
+        this.reads = new LocalReads(files);
+        this.gaps = new GapFiller(files);
+        this.inventory = new Inventory(files, writer, owner, clock);
+        this.upkeep = new Upkeep(files, inventory, gaps, clock);
+    }
+
+    /** Finds the existing files. Call it before the first entry is applied. */
+    void open() throws IOException {
+        files.open();
+    }
+
+    public SegmentWriter writer() {
+        return writer;
+    }
+
+    /** Makes the batches of all applied entries durable, so that a snapshot may replace those entries. */
+    public void sync() throws IOException {
+        files.sync();
+    }
+
+    /** Records that the state now comes from a snapshot. Never blocks. */
+    public void stateReplaced() {
+        files.changed();
+        // The log that had the latest batches may be gone.
+        upkeep.syncSoon();
+    }
+
+    @Override
+    public Bytes read(Location location, Range range) throws IOException {
+        return read(location, new BatchQuery.ByOffset(range));
+    }
+
+    @Override
+    public OptionalLong findByTime(Location location, long fromOffset, long millis) throws IOException {
+        Bytes batch = read(location, new BatchQuery.ByTime(fromOffset, millis));
+        return batch.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(BatchHeader.of(batch).baseOffset());
+    }
+
+    private Bytes read(Location location, BatchQuery query) throws IOException {
+        Segment segment = location.segment();
+        if (query.skipsAllBefore(Checkpoint.endOf(segment))) {
+            return Bytes.EMPTY;
+        }
+        SegmentName name = new SegmentName(location.database(), segment.id());
+        if (!files.gapsOf(location.database(), segment).isEmpty()) {
+            writer.awaitEntry();
+            gaps.recover(location.database(), segment);
+        }
+        return reads.read(name, segment.length(), query)
+                .orElseThrow(() -> missing(name))
+                .batches();
+    }
+
+    /** Reads from one to {@code bytesMax} verified bytes of a file, for a copy of it. */
+    public Bytes readBytes(int database, long id, long position, int bytesMax) throws IOException {
+        if (position < 0 || bytesMax < 1) {
+            throw new IllegalArgumentException("cannot read " + bytesMax + " bytes at " + position);
+        }
+        SegmentName name = new SegmentName(database, id);
+        BatchQuery query = new BatchQuery.ByPosition(position, bytesMax);
+        Optional<Run> found = reads.read(name, Long.MAX_VALUE, query);
+        if (found.isEmpty()) {
+            writer.awaitEntry();
+            found = reads.read(name, Long.MAX_VALUE, query);
+        }
+        Run run = found.orElseThrow(() -> missing(name));
+        int from = (int) (position - run.position());
+        return run.batches().slice(from, from + Math.min(bytesMax, run.batches().length() - from));
+    }
+
+    private MissingSegmentException missing(SegmentName name) {
+        return new MissingSegmentException(
+                "the requested records are missing from " + files.disk().path(name.fileName()));
+    }
+
+    /** Whether the replica has a state, and that state does not name a segment. It reads all rows of segments. */
+    boolean isRemoved(Location location) {
+        return owner.list()
+                .map(listing -> listing.byDatabase().getOrDefault(location.database(), List.of()).stream()
+                        .noneMatch(segment -> segment.id() == location.segment().id()))
+                .orElse(false);
+    }
+
+    /**
+     * The segments that the applied state names and this replica lacks; empty while there is no consistent state. It
+     * is cheap unless the segments or the files have changed.
+     */
+    public Optional<List<MissingSegment>> missing() throws IOException {
+        return inventory.missing();
+    }
+
+    /**
+     * Copies the missing ranges of a segment from a source, verifies and syncs them. If this throws, the ranges that
+     * were not finished stay missing. One thread at a time for each segment.
+     */
+    public void repair(int database, Segment segment, Source source) throws IOException {
+        writer.awaitEntry();
+        gaps.fill(database, segment, source);
+    }
+
+    /** Keeps all files, also those that the state ceases to name, for a backup or a move. */
+    public Hold hold() {
+        return inventory.hold();
+    }
+
+    /** The figures for missing segments are about a second old. Never blocks on the disk. */
+    public SegmentStats stats() {
+        List<MissingSegment> missing = inventory.lastMissing();
+        return new SegmentStats(
+                files.all().size(),
+                files.all().stream().mapToLong(SegmentFile::size).sum(),
+                missing.size(),
+                missing.stream().mapToLong(MissingSegment::bytes).sum(),
+                files.damagedRanges());
+    }
+
+    Collection<SegmentFile> files() {
+        return files.all();
+    }
+
+    /** Starts the background work, if there is any. Never blocks. */
+    void tick(Executor background) {
+        upkeep.tick(background);
+    }
+
+    /** Waits for the background work; the folder may then be moved or deleted. */
+    void close() {
+        upkeep.close();
+        files.close();
+    }
+}

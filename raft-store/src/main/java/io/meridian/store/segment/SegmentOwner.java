@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment;
+
+import io.meridian.engine.segment.Segment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The replica that a {@link SegmentFolder} belongs to. Thread-safe, unless a method names its thread. */
+public interface SegmentOwner {
+    /**
+     * The segments that the state names.
+     *
+     * @param index of the last entry that the list reflects
+     */
+    record Listing(long index, Map<Integer, List<Segment>> byDatabase) {}
+
+    /** Changes whenever the state starts or ceases to name a segment. Never blocks. */
+    long version();
+
+    /** Empty while the replica has no consistent state. */
+    Optional<Listing> list();
+
+    /** Whether the replica has replayed its log since it started. Until then a file may be ahead of the state. */
+    boolean isCaughtUp();
+
+    /** Whether a restart would get back to this index. */
+    boolean isOnDisk(long index);
+
+    boolean isShortOfSpace();
+
+    /** Pauses after a failed write; returns false if the replica is stopping. Applier thread only. */
+    boolean awaitRetry(IOException failure);
+
+    /** Reports that the applier no longer retries a write. Applier thread only. */
+    void retriesEnded(boolean isWritten);
+
+    /** Stops the replica permanently. */
+    void stop(String reason);
+}

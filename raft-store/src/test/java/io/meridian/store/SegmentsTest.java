@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static io.meridian.store.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.topic.TopicCommands;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader.Location;
+import io.meridian.engine.segment.SegmentReader.Range;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.ReadPartitions;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.store.segment.MissingSegment;
+import io.meridian.store.segment.MissingSegmentException;
+import io.meridian.store.segment.SegmentFolder;
+import io.meridian.store.segment.SegmentName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The segment files of real replicas. */
+final class SegmentsTest {
+    private static final String TOPIC = "clicks";
+
+    private final TestClient client = new TestClient();
+
+    @TempDir
+    Path directory;
+
+    private <R> R run(SleepingCluster cluster, TopicOperation<R> operation) {
+        Args line = TopicCommands.lineOf(operation, TopicLimits.DEFAULT);
+        Reply reply = TestClient.untilApplied(cluster.nodes::leader, client.batch(List.of(line)))
+                .replies()
+                .getFirst();
+        return TopicCommands.resultOf(operation, reply);
+    }
+
+    private void produce(SleepingCluster cluster, String value) {
+        Bytes batch = new BatchBuilder(1).add(null, Bytes.of(value), List.of()).build();
+        Append append = new Append(List.of(new Append.Batch(TOPIC, 0, batch, true, 1)));
+        assertThat(run(cluster, append).getFirst().refusal()).isEmpty();
+    }
+
+    private Segment segment(SleepingCluster cluster) {
+        ReadPartitions read = new ReadPartitions(List.of(new ReadPartitions.Position(Topic.Ref.of(TOPIC), 0, 0)));
+        return run(cluster, read).getFirst().segments().getFirst();
+    }
+
+    private Bytes fetch(SleepingCluster cluster, String node, long offset) throws IOException {
+        Location location = new Location(StoreCluster.GROUP, 0, segment(cluster));
+        cluster.awaitCaughtUp();
+        return cluster.nodes
+                .running(node)
+                .store()
+                .segments()
+                .read(location, new Range(offset, Long.MAX_VALUE, 1, true));
+    }
+
+    @Test
+    void recordsBeforeAndAfterASnapshotSurviveARestart() throws Exception {
+        try (SleepingCluster cluster = SleepingCluster.of(directory, "a")) {
+            run(cluster, new EnsureTopic(TOPIC, 1));
+            produce(cluster, "first");
+            cluster.snapshot("a");
+            produce(cluster, "second");
+
+            cluster.nodes.stop("a");
+            cluster.nodes.start("a");
+
+            assertThat(fetch(cluster, "a", 0).toString()).contains("first");
+            Bytes second = fetch(cluster, "a", 1);
+            assertThat(second.toString()).contains("second");
+            assertThat(BatchHeader.of(second).baseOffset()).isOne();
+        }
+    }
+
+    private static SegmentFolder folderOf(SleepingCluster cluster, String node) {
+        return cluster.nodes
+                .running(node)
+                .store()
+                .segments()
+                .folder(StoreCluster.GROUP)
+                .orElseThrow();
+    }
+
+    @Test
+    @Tag("long")
+    void aReplicaThatInstallsASnapshotLacksThePrefixUntilItIsRepaired() throws Exception {
+        try (SleepingCluster cluster = SleepingCluster.of(directory, "a", "b", "c")) {
+            run(cluster, new EnsureTopic(TOPIC, 1));
+            cluster.awaitCaughtUp();
+            cluster.nodes.stop("c");
+            produce(cluster, "first");
+            Segment prefix = segment(cluster);
+            cluster.nodes.compactLog();
+            cluster.nodes.start("c");
+            cluster.awaitCaughtUp();
+            produce(cluster, "second");
+
+            assertThat(fetch(cluster, "c", 1).toString()).contains("second");
+            assertThatThrownBy(() -> fetch(cluster, "c", 0)).isInstanceOf(MissingSegmentException.class);
+            SegmentFolder folder = folderOf(cluster, "c");
+            assertThat(folder.missing().orElseThrow())
+                    .extracting(MissingSegment::bytes)
+                    .containsExactly(prefix.length());
+
+            SegmentFolder peer = folderOf(cluster, "a");
+            folder.repair(0, segment(cluster), (at, bytes) -> peer.readBytes(0, prefix.id(), at, bytes));
+            assertThat(folder.missing().orElseThrow()).isEmpty();
+            assertThat(fetch(cluster, "c", 0).toString()).contains("first");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anIdleReplicaDeletesOnlyTheFileThatItsStateDoesNotName() throws Exception {
+        try (SleepingCluster cluster = SleepingCluster.of(directory, "a")) {
+            run(cluster, new EnsureTopic(TOPIC, 1));
+            produce(cluster, "first");
+            cluster.nodes.stop("a");
+            Path folder = cluster.nodes.groupDirectoryOf("a").resolve("topics");
+            Path unused = Files.writeString(folder.resolve(new SegmentName(3, 1).fileName()), "of a deleted database");
+
+            cluster.nodes.start("a");
+
+            eventually("the unused file is deleted", () -> !Files.exists(unused));
+            assertThat(fetch(cluster, "a", 0).toString()).contains("first");
+        }
+    }
+}

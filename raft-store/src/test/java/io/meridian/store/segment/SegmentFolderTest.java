@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment;
+
+import static io.meridian.store.Eventually.eventually;
+import static io.meridian.store.segment.TestOwner.DATABASE;
+import static io.meridian.store.segment.TestSegment.ALL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.SegmentAppend;
+import io.meridian.engine.segment.SegmentReader.Range;
+import io.meridian.engine.testing.Suite;
+import io.meridian.store.time.NodeClock;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A folder of segments on the real file system. {@code -Dseed=123} repeats a run. */
+final class SegmentFolderTest {
+    private static final String GROUP = "here/0";
+
+    private final long seed = Suite.firstSeed();
+    private final Random random = new Random(seed);
+    private final AtomicLong nanos = new AtomicLong();
+    private final NodeSegments node =
+            new NodeSegments(new NodeClock(nanos::get, InstantSource.system()), Runnable::run);
+    private final TestOwner owner = new TestOwner();
+    private final TestSegment truth = new TestSegment(1);
+    private Path directory;
+    private SegmentFolder folder;
+
+    @BeforeEach
+    void open(@TempDir Path replica) throws IOException {
+        directory = replica.resolve("topics");
+        start();
+    }
+
+    @AfterEach
+    void close() {
+        node.close(GROUP, folder);
+    }
+
+    private void start() throws IOException {
+        folder = node.newFolder(directory, owner);
+        node.open(GROUP, folder);
+    }
+
+    private void restart() throws IOException {
+        close();
+        start();
+    }
+
+    /** Adds batches to the state, but not to the file. */
+    private List<SegmentAppend> commit(int batches, int valueBytes) {
+        List<SegmentAppend> appends = Stream.generate(() -> truth.append(random, valueBytes))
+                .limit(batches)
+                .toList();
+        owner.named.put(1L, truth.segment);
+        return appends;
+    }
+
+    private void apply(int batches, int valueBytes) throws IOException {
+        folder.writer().write(commit(batches, valueBytes));
+    }
+
+    private Bytes readFrom(long offset) throws IOException {
+        return node.read(truth.location(), from(offset));
+    }
+
+    private static Range from(long offset) {
+        return new Range(offset, Long.MAX_VALUE, Integer.MAX_VALUE, true);
+    }
+
+    private Path file() {
+        return directory.resolve(truth.fileName());
+    }
+
+    private void flipBit(long position) throws IOException {
+        byte[] bytes = Files.readAllBytes(file());
+        bytes[(int) position] ^= 1;
+        Files.write(file(), bytes);
+    }
+
+    private long missingBytes() throws IOException {
+        return folder.missing().orElseThrow().stream()
+                .mapToLong(MissingSegment::bytes)
+                .sum();
+    }
+
+    private void passSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nanos.addAndGet(Upkeep.ROUND_NANOS);
+            node.tick();
+        }
+    }
+
+    @Test
+    void readsAreExactWithAFullAnEmptyAndAThinnedIndex() throws IOException {
+        for (int i = 0; i < 60; i++) {
+            apply(1 + random.nextInt(4), i % 20 == 0 ? 300_000 : random.nextInt(9_000));
+        }
+        checkRandomReads();
+        folder.sync();
+        restart();
+        checkRandomReads();
+        folder.files().forEach(SegmentFile::thinIndex);
+        checkRandomReads();
+        assertThat(folder.stats()).isEqualTo(new SegmentStats(1, truth.segment.length(), 0, 0, 0));
+    }
+
+    private void checkRandomReads() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            long from = random.nextLong(truth.segment.endOffset() + 2);
+            Range range = new Range(from, from + random.nextInt(50), random.nextInt(90_000), random.nextBoolean());
+            assertThat(node.read(truth.location(), range)).as("seed " + seed).isEqualTo(truth.expected(range));
+            long millis = random.nextLong(truth.segment.maxTimestamp() + 5);
+            assertThat(node.findByTime(truth.location(), from, millis))
+                    .as("seed " + seed)
+                    .isEqualTo(truth.expectedByTime(from, millis));
+            long position = random.nextLong(truth.segment.length());
+            Bytes raw = folder.readBytes(DATABASE, 1, position, 5_000);
+            assertThat(raw.length()).isBetween(1, 5_000);
+            assertThat(raw).as("seed " + seed).isEqualTo(truth.bytes(position, raw.length()));
+        }
+    }
+
+    @Test
+    void aReadEndsAtTheLengthThatItsCallerHasSeen() throws IOException {
+        apply(2, 100);
+        var seen = truth.location();
+        Bytes expected = truth.expected(ALL);
+        apply(2, 100);
+
+        assertThat(node.read(seen, ALL)).isEqualTo(expected);
+    }
+
+    @Test
+    void aReaderThatHasSeenTheStateWaitsForTheBytes() throws Exception {
+        folder.writer().beginEntry();
+        List<SegmentAppend> appends = commit(1, 100);
+        FutureTask<Bytes> read = new FutureTask<>(() -> readFrom(0));
+        Thread reader = Thread.ofPlatform().start(read);
+        eventually("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+
+        folder.writer().write(appends);
+        folder.writer().endEntry();
+
+        assertThat(read.get()).isEqualTo(truth.expected(ALL));
+    }
+
+    @Test
+    void anInterruptedReadDisturbsNobodyElse() throws IOException {
+        apply(1, 100);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> readFrom(0)).isInstanceOf(ClosedByInterruptException.class);
+        assertThat(Thread.interrupted()).isTrue();
+
+        apply(1, 100);
+
+        assertThat(readFrom(0)).isEqualTo(truth.expected(ALL));
+    }
+
+    @Test
+    void aMissingPrefixSurvivesARestartWhileTheTailIsServedAndGrows() throws IOException {
+        commit(5, 100);
+        long prefix = truth.segment.length();
+        apply(2, 100);
+        folder.sync();
+        restart();
+        apply(1, 100);
+
+        assertThat(missingBytes()).isEqualTo(prefix);
+        assertThat(readFrom(10)).isEqualTo(truth.expected(from(10)));
+        assertThatThrownBy(() -> readFrom(9)).isInstanceOf(MissingSegmentException.class);
+        assertThatThrownBy(() -> folder.repair(DATABASE, truth.segment, (_, bytes) -> Bytes.of(new byte[bytes])))
+                .hasMessageContaining("damaged");
+        assertThat(missingBytes()).isEqualTo(prefix);
+
+        folder.repair(DATABASE, truth.segment, truth::bytes);
+        assertThat(missingBytes()).isZero();
+        assertThat(readFrom(0)).isEqualTo(truth.expected(ALL));
+    }
+
+    @Test
+    void damagedRecordsCostOneBatchAndTheFileStays() throws IOException {
+        apply(3, 100);
+        folder.sync();
+        SegmentAppend second = truth.appends.get(1);
+        flipBit(second.before().length() + 80);
+
+        assertThat(readFrom(0)).isEqualTo(truth.bytes(0, (int) second.before().length()));
+        assertThatThrownBy(() -> readFrom(2)).isInstanceOf(MissingSegmentException.class);
+        assertThat(readFrom(4)).isEqualTo(truth.expected(from(4)));
+        passSeconds(10);
+        restart();
+
+        assertThat(missingBytes()).isEqualTo(second.header().totalBytes());
+        assertThat(file()).hasSize(truth.segment.length());
+    }
+
+    @Test
+    void aDamagedOffsetIsNotServedAlthoughNoChecksumCoversIt() throws IOException {
+        apply(3, 100);
+        flipBit(truth.appends.get(1).before().length() + 7);
+
+        assertThatThrownBy(() -> readFrom(2)).isInstanceOf(MissingSegmentException.class);
+        assertThat(folder.stats().damagedRanges()).isOne();
+    }
+
+    @Test
+    void filesAreVerifiedAndAdoptedIfTheirListIsDamaged() throws IOException {
+        apply(3, 100);
+        folder.sync();
+        close();
+        Files.writeString(directory.resolve(ExtentList.NAME), "not a list of extents");
+        start();
+        assertThat(missingBytes()).isEqualTo(truth.segment.length());
+
+        passSeconds(1);
+
+        assertThat(missingBytes()).isZero();
+    }
+
+    @Test
+    void aFailedWriteIsRetriedAndNeverSkipped() throws IOException {
+        Files.createDirectories(file());
+        List<SegmentAppend> appends = commit(2, 100);
+        assertThatThrownBy(() -> folder.writer().write(appends)).hasMessageContaining("cannot be written");
+
+        owner.beforeRetry = () -> file().toFile().delete();
+        folder.writer().write(appends);
+
+        assertThat(readFrom(0)).isEqualTo(truth.expected(ALL));
+    }
+
+    @Test
+    void anUnusedFileStaysUntilItsRemovalIsReplayedAndOnDiskAndNoHoldRemains() throws IOException {
+        apply(1, 100);
+        owner.named.clear();
+        owner.isCaughtUp = false;
+        passSeconds(10);
+        owner.isCaughtUp = true;
+        owner.isOnDisk = false;
+        passSeconds(10);
+        owner.isOnDisk = true;
+        try (var _ = folder.hold()) {
+            passSeconds(10);
+        }
+        assertThat(file()).exists();
+
+        passSeconds(1);
+
+        assertThat(file()).doesNotExist();
+        assertThatThrownBy(() -> readFrom(0)).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void appendsAndIdleTimeCauseNoComparisonWithTheState() throws IOException {
+        apply(1, 100);
+        passSeconds(2);
+        int listings = owner.listings;
+
+        apply(1, 100);
+        passSeconds(100);
+
+        assertThat(owner.listings).isEqualTo(listings);
+    }
+}
