@@ -348,6 +348,18 @@ public final class RouterSession implements Session {
         return dispatcher.isPostponed() || waits.isAny();
     }
 
+    /** Whether the last offered command waits for a quota. */
+    public boolean isThrottled() {
+        return quota.isDelaying();
+    }
+
+    /** Notes a request that is not a Redis command for CLIENT LIST, and returns the access that applies to it. */
+    public Optional<Access> accessFor(String request) {
+        clientState.touch();
+        clientState.ran(request);
+        return Optional.ofNullable(login.currentAccess());
+    }
+
     /** See {@link PipelineOrder#whenWritesDrained}. */
     void whenWritesDrained(Runnable action) {
         order.whenWritesDrained(action);

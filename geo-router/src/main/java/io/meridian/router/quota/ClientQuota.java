@@ -188,6 +188,11 @@ public final class ClientQuota {
         return slotNanos - now > 0;
     }
 
+    /** Whether the offered command waits for the time budget or the rate limit. */
+    public boolean isDelaying() {
+        return hasSlot || isThrottled;
+    }
+
     /** Counts a command that its replica has refused for lack of time. */
     public void refusedForTime() {
         quotas.timeBudgets().refused();

@@ -317,16 +317,21 @@ public final class Login implements Session.Authentication, Multi.Guard {
         return args == permitted;
     }
 
+    /** The access after all known changes of the users; null if there is none, or it has been revoked. */
+    public @Nullable Access currentAccess() {
+        if (isOutdated() || isProvisional()) {
+            renew();
+        }
+        return isRevoked ? null : access;
+    }
+
     /** Throws if the session may not run the command. */
     public void check(Command command, Args args) {
         if (command.spec().has(Flag.FROM_NODES) && !isPermitted(args)) {
             throw CommandTable.unknownSubcommand(args);
         }
         // Check this first: a change of the users applies to every later command.
-        if (isOutdated() || isProvisional()) {
-            renew();
-        }
-        Access now = isRevoked ? null : access;
+        Access now = currentAccess();
         if (now == null) {
             if (isRevoked || !command.spec().has(Flag.NO_AUTH)) {
                 recorder.audit().denied(command.spec(), "not logged in");
