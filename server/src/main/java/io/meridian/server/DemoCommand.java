@@ -41,6 +41,8 @@ final class DemoCommand implements Callable<Integer> {
     /** How long start-up may go without progress. */
     private static final int START_SECONDS = 60;
 
+    private static final int KAFKA_PORT = 9092;
+
     private static final Path TEMPORARY_FOLDERS = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Spec
@@ -58,6 +60,13 @@ final class DemoCommand implements Callable<Integer> {
             paramLabel = "PORT",
             description = "The same for REST (default: 8080; 0: any free ports)")
     private int restPort = 8080;
+
+    @Option(
+            names = "--kafka-port",
+            paramLabel = "PORT",
+            description = "The same for Kafka; 0: any free ports (default: 9092; any free ports if one is taken, or "
+                    + "if --resp-port or --rest-port is 0)")
+    private @Nullable Integer kafkaPort;
 
     @Option(
             names = "--console-port",
@@ -157,11 +166,21 @@ final class DemoCommand implements Callable<Integer> {
     private DemoSettings settings() {
         try {
             DemoSettings settings = new DemoSettings(
-                    regions, nodesPerRegion, groups, check ? 0 : respPort, check ? 0 : restPort, 0, wideArea);
+                    regions,
+                    nodesPerRegion,
+                    groups,
+                    check ? 0 : respPort,
+                    check ? 0 : restPort,
+                    check || kafkaPort == null ? 0 : kafkaPort,
+                    0,
+                    wideArea);
             if (consolePort != null && !check) {
-                return settings.withConsolePort(consolePort);
+                settings = settings.withConsolePort(consolePort);
+            } else if (settings.restPort() != 0) {
+                settings = DemoCluster.preferConsolePort(settings, DemoAccount.PORT);
             }
-            return settings.restPort() == 0 ? settings : DemoCluster.preferConsolePort(settings, DemoAccount.PORT);
+            boolean prefersDefault = kafkaPort == null && settings.respPort() != 0 && settings.restPort() != 0;
+            return prefersDefault ? DemoCluster.preferKafkaPort(settings, KAFKA_PORT) : settings;
         } catch (IllegalArgumentException refused) {
             throw new ParameterException(spec.commandLine(), String.valueOf(refused.getMessage()), refused);
         }

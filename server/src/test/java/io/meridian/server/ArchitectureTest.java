@@ -86,7 +86,8 @@ final class ArchitectureTest {
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 
-            kafka.api kafka
+            kafka.api kafka.session
+            kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster

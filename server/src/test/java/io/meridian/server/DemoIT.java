@@ -121,6 +121,7 @@ final class DemoIT {
                 "--wan=none",
                 "--resp-port=" + resp,
                 "--rest-port=" + rest,
+                "--kafka-port=0",
                 "--console-port=" + (resp + 2),
                 "--data=" + kept);
         String environment = "";

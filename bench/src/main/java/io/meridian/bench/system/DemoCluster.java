@@ -52,6 +52,8 @@ public final class DemoCluster implements AutoCloseable {
                 Integer.toString(resp),
                 "--rest-port",
                 Integer.toString(rest),
+                "--kafka-port",
+                "0",
                 "--console-port",
                 "0",
                 "--data",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.api;
 
+import java.net.InetSocketAddress;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestContext;
 
@@ -10,6 +11,9 @@ public interface KafkaCall {
     RequestContext context();
 
     AbstractRequest request();
+
+    /** The address that the client has connected to. */
+    InetSocketAddress localAddress();
 
     TopicSession session();
 

@@ -3,6 +3,7 @@ package io.meridian.server.config;
 
 import io.meridian.metadata.AccessPolicy;
 import io.meridian.metadata.AddressList;
+import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Names;
 import io.meridian.router.listener.Proxies;
 import io.meridian.server.config.schema.Setting;
@@ -17,10 +18,10 @@ import java.util.function.BiConsumer;
 /**
  * The settings for allow-lists, trusted proxies, signed requests and the wildcard domain.
  *
- * @param resp the proxies in front of the RESP port; likewise {@code rest} and {@code console}
+ * @param resp the proxies in front of the RESP port; likewise {@code rest}, {@code kafka} and {@code console}
  * @param domain in lower case; a database's endpoint is {@code name.domain}
  */
-public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Optional<String> domain) {
+public record AccessSettings(Proxies resp, Proxies rest, Proxies kafka, Proxies console, Optional<String> domain) {
     /** A host name has at most 253 characters, of which a database's name and its dot may take 64. */
     private static final int DOMAIN_CHARS_MAX = 189;
 
@@ -61,6 +62,8 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
             "none",
             "The same for `listen.rest`. Choose `x-forwarded-for` only if every trusted proxy appends "
                     + "to that header.");
+    static final Setting<Proxies.Mode> KAFKA =
+            Setting.withDefault("proxies.kafka", TCP_MODE, "none", "The same for `listen.kafka`.");
     static final Setting<Proxies.Mode> CONSOLE =
             Setting.withDefault("proxies.console", HTTP_MODE, "none", "The same for `listen.console`.");
     static final Setting<String> DOMAIN = Setting.optional(
@@ -72,13 +75,15 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
                     + "If unset, the token alone selects the database.");
 
     /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, CONSOLE, DOMAIN);
+    static final List<Setting<?>> ALL =
+            List.of(ALLOWED_IPS, REQUIRES_SIGNATURE, TRUSTED, RESP, REST, KAFKA, CONSOLE, DOMAIN);
 
     static AccessSettings of(Values values) {
         AddressList trusted = values.find(TRUSTED).orElse(AddressList.EMPTY);
         return new AccessSettings(
                 new Proxies(values.get(RESP), trusted),
                 new Proxies(values.get(REST), trusted),
+                new Proxies(values.get(KAFKA), trusted),
                 new Proxies(values.get(CONSOLE), trusted),
                 values.find(DOMAIN));
     }
@@ -97,7 +102,7 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
                             REQUIRES_SIGNATURE.at(database),
                             "needs 'management.token-key', from which signing keys are derived"));
         }
-        List<Setting<Proxies.Mode>> proxied = List.of(RESP, REST, CONSOLE).stream()
+        List<Setting<Proxies.Mode>> proxied = List.of(RESP, REST, KAFKA, CONSOLE).stream()
                 .filter(listener -> values.get(listener) != Proxies.Mode.NONE)
                 .toList();
         if (!values.has(TRUSTED)) {
@@ -107,9 +112,9 @@ public record AccessSettings(Proxies resp, Proxies rest, Proxies console, Option
         }
     }
 
-    /** Whether clients on other machines may reach the RESP port even if it listens on loopback. */
-    static boolean isRespProxied(Values values) {
-        return values.get(RESP) != Proxies.Mode.NONE;
+    /** Whether clients on other machines may reach the RESP or the Kafka port even if it listens on loopback. */
+    static boolean isProxied(Values values, Setting<HostPort> port) {
+        return values.get(port.equals(KafkaSettings.LISTEN) ? KAFKA : RESP) != Proxies.Mode.NONE;
     }
 
     private static Proxies.Mode parseTcpMode(String text) {

@@ -46,6 +46,7 @@ public record NodeConfig(
         ManagementSettings management,
         BillingSettings billing,
         QueueSettings queue,
+        KafkaSettings kafka,
         PlacementSettings placement,
         Optional<BackupSettings> backup,
         AdminSettings admin,

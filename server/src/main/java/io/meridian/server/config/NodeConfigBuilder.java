@@ -90,7 +90,8 @@ final class NodeConfigBuilder {
         for (String region : values.keysUnder("regions")) {
             for (String node : nodesOf(region)) {
                 Set<String> hosts = ofNodes.computeIfAbsent(node, _ -> new LinkedHashSet<>());
-                for (Setting<HostPort> where : List.of(Settings.REGION_NODE, Settings.REGION_RESP)) {
+                for (Setting<HostPort> where :
+                        List.of(Settings.REGION_NODE, Settings.REGION_RESP, KafkaSettings.ADVERTISED)) {
                     values.find(where, region, node).ifPresent(address -> hosts.add(address.host()));
                 }
             }
@@ -155,7 +156,8 @@ final class NodeConfigBuilder {
                     .ifPresent(leader -> report(
                             Settings.REGION_LEADER.at(region),
                             "'" + leader + "' is not a node of the region" + Suggestion.nearest(leader, nodes)));
-            checkRespAddresses(region, nodes, warnings);
+            checkAdvertised(region, "resp", "cluster-mode", warnings);
+            checkAdvertised(region, "kafka", "Kafka", warnings);
             if (groupsOf(region) > 1 && values.has(Settings.REGION_LEADER, region)) {
                 warn(
                         warnings,
@@ -193,20 +195,20 @@ final class NodeConfigBuilder {
         }
     }
 
-    private void checkRespAddresses(String region, List<String> nodes, List<Problem> warnings) {
-        List<String> reached = values.keysUnder("regions." + region + ".resp");
+    private void checkAdvertised(String region, String protocol, String clients, List<Problem> warnings) {
+        String section = "regions." + region + "." + protocol;
+        List<String> nodes = nodesOf(region);
+        List<String> reached = values.keysUnder(section);
         for (String node : reached) {
             if (!nodes.contains(node)) {
-                report(
-                        Settings.REGION_RESP.at(region, node),
-                        "is not a node of the region" + Suggestion.nearest(node, nodes));
+                report(section + "." + node, "is not a node of the region" + Suggestion.nearest(node, nodes));
             }
         }
         if (!reached.isEmpty() && !reached.containsAll(nodes)) {
             warn(
                     warnings,
-                    "regions." + region + ".resp",
-                    "lacks some nodes of the region: cluster-mode clients will not be directed to " + "them");
+                    section,
+                    "lacks some nodes of the region: " + clients + " clients will not be directed to them");
         }
     }
 
@@ -215,6 +217,7 @@ final class NodeConfigBuilder {
         for (Setting<HostPort> setting : List.of(
                 Settings.LISTEN_RESP,
                 Settings.LISTEN_REST,
+                KafkaSettings.LISTEN,
                 Settings.LISTEN_PEER,
                 Settings.LISTEN_ADMIN,
                 ManagementSettings.LISTEN)) {
@@ -295,7 +298,7 @@ final class NodeConfigBuilder {
         boolean mayOffer = hasTls() && !values.get(Settings.PROTECTED_MODE);
         List<String> plain = new ArrayList<>();
         if (!mayOffer && !(hasTls() && values.get(Settings.TLS_CLIENTS) == TlsSettings.ForClients.REQUIRED)) {
-            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, ManagementSettings.LISTEN)
+            Stream.of(Settings.LISTEN_RESP, Settings.LISTEN_REST, KafkaSettings.LISTEN, ManagementSettings.LISTEN)
                     .filter(port -> !values.find(port)
                             .map(NodeConfigBuilder::isLoopback)
                             .orElse(true))
@@ -373,12 +376,15 @@ final class NodeConfigBuilder {
                     Settings.ANONYMOUS_DATABASE.name(),
                     "'" + anonymous.get() + "' is not one of the databases"
                             + Suggestion.nearest(anonymous.get(), databases));
-        } else if (anonymous.isPresent()
-                && (!isLoopback(values.get(Settings.LISTEN_RESP)) || AccessSettings.isRespProxied(values))) {
-            exposed(
-                    warnings,
-                    Settings.ANONYMOUS_DATABASE.name(),
-                    "lets anyone who can reach " + values.get(Settings.LISTEN_RESP) + " use '" + anonymous.get() + "'");
+        } else if (anonymous.isPresent()) {
+            for (Setting<HostPort> port : List.of(Settings.LISTEN_RESP, KafkaSettings.LISTEN)) {
+                values.find(port)
+                        .filter(at -> !isLoopback(at) || AccessSettings.isProxied(values, port))
+                        .ifPresent(at -> exposed(
+                                warnings,
+                                Settings.ANONYMOUS_DATABASE.name(),
+                                "lets anyone who can reach " + at + " use '" + anonymous.get() + "'"));
+            }
         }
     }
 
@@ -410,7 +416,7 @@ final class NodeConfigBuilder {
                         peer,
                         values.get(Settings.LISTEN_ADMIN)),
                 topology,
-                respAddresses(),
+                advertised(Settings.REGION_RESP),
                 leaders(),
                 new JoinSettings(
                         values.has(Settings.JOIN_REGION),
@@ -434,18 +440,18 @@ final class NodeConfigBuilder {
                 ManagementSettings.of(values, tokens::ofAccount),
                 BillingSettings.of(values),
                 QueueSettings.of(values),
+                KafkaSettings.of(values, advertised(KafkaSettings.ADVERTISED)),
                 PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),
                 LoggingSettings.of(values));
     }
 
-    private Map<NodeId, HostPort> respAddresses() {
+    private Map<NodeId, HostPort> advertised(Setting<HostPort> setting) {
         Map<NodeId, HostPort> addresses = new HashMap<>();
         for (String region : values.keysUnder("regions")) {
             for (String node : nodesOf(region)) {
-                values.find(Settings.REGION_RESP, region, node)
-                        .ifPresent(address -> addresses.put(new NodeId(node), address));
+                values.find(setting, region, node).ifPresent(address -> addresses.put(new NodeId(node), address));
             }
         }
         return addresses;

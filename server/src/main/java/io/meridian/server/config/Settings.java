@@ -169,7 +169,8 @@ final class Settings {
     static final Setting<String> ANONYMOUS_DATABASE = optional(
             "anonymous-database",
             SettingType.NAME,
-            "Redis clients that do not authenticate get full access to this database. For trusted " + "networks only.");
+            "Redis and Kafka clients that do not authenticate get full access to this database. For trusted "
+                    + "networks only.");
 
     static final Setting<MemoryLimit> MAXMEMORY = withDefault(
             "limits.maxmemory",
@@ -227,7 +228,8 @@ final class Settings {
             "limits.connections",
             SettingType.count(1, 1_000_000),
             "10000",
-            "The maximum number of connected clients, for RESP and HTTP each; further connections " + "are rejected.");
+            "The maximum number of connected clients, for RESP, HTTP and Kafka each; further connections "
+                    + "are rejected.");
     static final Setting<Long> OUTPUT_BYTES = withDefault(
             "limits.output-bytes-per-connection",
             SettingType.bytes("64KiB", "4GiB"),
@@ -400,6 +402,7 @@ final class Settings {
                             PEER_SECRET_FILE,
                             LISTEN_RESP,
                             LISTEN_REST,
+                            KafkaSettings.LISTEN,
                             LISTEN_PEER,
                             LISTEN_ADMIN,
                             ManagementSettings.LISTEN,
@@ -420,6 +423,7 @@ final class Settings {
                             PROTECTED_MODE,
                             REGION_NODE,
                             REGION_RESP,
+                            KafkaSettings.ADVERTISED,
                             REGION_LEADER,
                             REGION_GROUPS,
                             INITIAL_CLUSTER_STATE,
@@ -432,6 +436,7 @@ final class Settings {
                     ManagementSettings.ALL,
                     BillingSettings.ALL,
                     QueueSettings.ALL,
+                    KafkaSettings.ALL,
                     PlacementSettings.ALL,
                     AccessSettings.ALL,
                     List.<Setting<?>>of(

@@ -59,6 +59,10 @@ public final class DemoCluster implements AutoCloseable {
             return node.serving().restAddress();
         }
 
+        public InetSocketAddress kafka() {
+            return node.serving().kafka().server().orElseThrow().address();
+        }
+
         public HostPort admin() {
             return node.adminAddress();
         }
@@ -93,8 +97,13 @@ public final class DemoCluster implements AutoCloseable {
     public static DemoCluster start(DemoSettings settings, Path data) throws StartException, IOException {
         requireFreePorts(settings);
         int threads = Runtime.getRuntime().availableProcessors();
+        // Brokers advertise each other's ports, so these must be known before any node starts.
+        DemoSettings withPorts = settings.kafkaPort() != 0
+                ? settings
+                : settings.withKafkaPort(FreePorts.first(
+                        DemoSettings.portOffsets(settings.regions().size(), settings.nodesPerRegion())));
         DemoCluster cluster =
-                new DemoCluster(settings, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
+                new DemoCluster(withPorts, data, TransportThreads.startForMany(threads), EventLoops.start(threads));
         try {
             cluster.startNodes();
             return cluster;
@@ -113,7 +122,27 @@ public final class DemoCluster implements AutoCloseable {
                 requireFree(node.restPort(settings), "listen.rest of " + node.node(), "--rest-port");
             }
         }
+        requireFreeKafkaPorts(settings);
         requireFree(settings.consolePort(), "listen.console", "--console-port");
+    }
+
+    private static void requireFreeKafkaPorts(DemoSettings settings) throws StartException {
+        if (settings.kafkaPort() != 0) {
+            for (int offset : DemoSettings.portOffsets(settings.regions().size(), settings.nodesPerRegion())) {
+                requireFree(settings.kafkaPort() + offset, "listen.kafka", "--kafka-port");
+            }
+        }
+    }
+
+    /** Uses the Kafka ports from this one on if all are free. Otherwise the settings stay. */
+    public static DemoSettings preferKafkaPort(DemoSettings settings, int port) {
+        try {
+            DemoSettings preferred = settings.withKafkaPort(port);
+            requireFreeKafkaPorts(preferred);
+            return preferred;
+        } catch (StartException | IllegalArgumentException _) {
+            return settings;
+        }
     }
 
     /** Uses this console port if it is free. Otherwise the settings stay, so that several demos can run at once. */

@@ -17,7 +17,7 @@ import java.util.Map;
 /**
  * A demo node's configuration. It is saved next to the data, so the node can also be started in its own process.
  *
- * @param portOffset the offset of its RESP and REST ports from those of the first node
+ * @param portOffset the offset of its RESP, REST and Kafka ports from those of the first node
  */
 record DemoConfiguration(String node, String region, int portOffset) {
     /** The backup target that all nodes share, in the demo's folder. */
@@ -110,6 +110,7 @@ record DemoConfiguration(String node, String region, int portOffset) {
         yaml.append("listen:\n");
         yaml.append("  resp: 127.0.0.1:").append(respPort(settings)).append('\n');
         yaml.append("  rest: 127.0.0.1:").append(restPort(settings)).append('\n');
+        yaml.append("  kafka: 127.0.0.1:").append(port(settings.kafkaPort())).append('\n');
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(node)).append('\n');
         // Not ephemeral, so that the admin commands find it in this file.
         yaml.append("  admin: 127.0.0.1:").append(FreePorts.next()).append('\n');
@@ -134,7 +135,8 @@ record DemoConfiguration(String node, String region, int portOffset) {
                         .append(peerPorts.get(name))
                         .append('\n');
             }
-            yaml.append(respAddresses(settings, each));
+            yaml.append(advertised(settings, each, "resp", settings.respPort()));
+            yaml.append(advertised(settings, each, "kafka", settings.kafkaPort()));
             yaml.append(settings.groups() == 1 ? "" : "    groups: " + settings.groups() + "\n");
         }
         yaml.append("databases:\n");
@@ -165,17 +167,17 @@ record DemoConfiguration(String node, String region, int portOffset) {
         return DemoCluster.token(region) + (group == 0 ? "" : "-group-" + group);
     }
 
-    /** The addresses advertised to cluster-mode clients; none if the nodes use ephemeral ports. */
-    private static String respAddresses(DemoSettings settings, String region) {
+    /** The addresses advertised to the clients of a protocol; none if the nodes use ephemeral ports. */
+    private static String advertised(DemoSettings settings, String region, String protocol, int firstPort) {
         StringBuilder yaml = new StringBuilder();
-        if (settings.respPort() != 0) {
-            yaml.append("    resp:\n");
+        if (firstPort != 0) {
+            yaml.append("    ").append(protocol).append(":\n");
             for (int index = 0; index < settings.nodesPerRegion(); index++) {
                 DemoConfiguration one = of(settings, settings.regions().indexOf(region), index);
                 yaml.append("      ")
                         .append(one.node)
                         .append(": 127.0.0.1:")
-                        .append(one.respPort(settings))
+                        .append(one.port(firstPort))
                         .append('\n');
             }
         }

@@ -146,6 +146,7 @@ public final class DemoPage {
         out.printf("  curl http://%s/metrics%n", home.admin());
         out.println();
         howToPublish("http://127.0.0.1:" + home.rest().getPort());
+        howToProduce(home, far);
         howToCreate(home.consoleUrl());
         out.println("To check the cluster, or run any other admin command:");
         out.printf("  bin/meridian admin doctor --admin %s%n%n", home.admin());
@@ -153,6 +154,17 @@ public final class DemoPage {
                 "To try a failure, type 'kill %1$s' here, and later 'start %1$s'.%n",
                 nodeToKill().name());
         out.println("Ctrl-C stops it.");
+    }
+
+    private void howToProduce(DemoCluster.Member home, DemoCluster.Member far) {
+        out.println("Every node is a Kafka broker. Without SASL, clients use the same database as over RESP:");
+        for (String region : cluster.settings().regions()) {
+            out.println(cluster.in(region).stream()
+                    .map(member -> "  " + member.name() + " " + address(member.kafka()))
+                    .collect(Collectors.joining()));
+        }
+        out.printf("  echo hello | kcat -b %s -P -t clicks%n", address(home.kafka()));
+        out.printf("  kcat -b %s -C -t clicks -e%n%n", address(far.kafka()));
     }
 
     private void howToPublish(String url) {

@@ -3,6 +3,7 @@ package io.meridian.server.demo;
 
 import io.meridian.metadata.Names;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The size, ports and simulated latency of a demo cluster.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param groups per region, at least 1; each has a database
  * @param respPort the port of region 0, node 0; node j of region i adds 10 * i + j; 0 for any free ports
  * @param restPort the same for REST
+ * @param kafkaPort the same for Kafka
  * @param consolePort the first node's port for the console and the management API; 0 for any free port. The other
  *     nodes use free ports
  */
@@ -21,6 +23,7 @@ public record DemoSettings(
         int groups,
         int respPort,
         int restPort,
+        int kafkaPort,
         int consolePort,
         WideArea wideArea) {
     private static final int PORT_MAX = 65_535;
@@ -31,9 +34,9 @@ public record DemoSettings(
     /** The maximum number of groups per region: all replicas on all nodes share one heap. */
     public static final int GROUPS_MAX = 8;
 
-    /** With one group in each region, and the management API on any free port. */
+    /** With one group in each region, and Kafka and the management API on any free ports. */
     public DemoSettings(List<String> regions, int nodesPerRegion, int respPort, int restPort, WideArea wideArea) {
-        this(regions, nodesPerRegion, 1, respPort, restPort, 0, wideArea);
+        this(regions, nodesPerRegion, 1, respPort, restPort, 0, 0, wideArea);
     }
 
     public DemoSettings {
@@ -55,6 +58,7 @@ public record DemoSettings(
         }
         requirePorts("RESP", respPort, regions.size(), nodesPerRegion);
         requirePorts("REST", restPort, regions.size(), nodesPerRegion);
+        requirePorts("Kafka", kafkaPort, regions.size(), nodesPerRegion);
         if (consolePort < 0 || consolePort > PORT_MAX) {
             throw new IllegalArgumentException("there is no console port " + consolePort);
         }
@@ -67,10 +71,35 @@ public record DemoSettings(
                 }
             }
         }
+        int[] offsets = portOffsets(regions.size(), nodesPerRegion);
+        for (int port : ports(kafkaPort, offsets)) {
+            if (port == consolePort
+                    || ports(respPort, offsets).contains(port)
+                    || ports(restPort, offsets).contains(port)) {
+                throw new IllegalArgumentException("the Kafka port " + port + " is a RESP, REST or console port");
+            }
+        }
+    }
+
+    private static List<Integer> ports(int first, int[] offsets) {
+        return first == 0
+                ? List.of()
+                : IntStream.of(offsets).mapToObj(offset -> first + offset).toList();
+    }
+
+    /** The offsets of all nodes' ports from the first node's. */
+    static int[] portOffsets(int regions, int nodesPerRegion) {
+        return IntStream.range(0, regions * nodesPerRegion)
+                .map(node -> portOffset(node / nodesPerRegion, node % nodesPerRegion))
+                .toArray();
+    }
+
+    public DemoSettings withKafkaPort(int port) {
+        return new DemoSettings(regions, nodesPerRegion, groups, respPort, restPort, port, consolePort, wideArea);
     }
 
     public DemoSettings withConsolePort(int port) {
-        return new DemoSettings(regions, nodesPerRegion, groups, respPort, restPort, port, wideArea);
+        return new DemoSettings(regions, nodesPerRegion, groups, respPort, restPort, kafkaPort, port, wideArea);
     }
 
     /** Describes the cluster's size: {@code 3 regions of 3 nodes}. */

@@ -23,7 +23,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 public final class Logs {
     // Libraries whose INFO lines are of no use to operators.
     private static final List<String> CHATTY =
-            List.of("com.alipay.sofa", "io.grpc", "io.netty", "org.rocksdb", "software.amazon");
+            List.of("com.alipay.sofa", "io.grpc", "io.netty", "org.apache.kafka", "org.rocksdb", "software.amazon");
     // The last one warns that there is no snapshot yet; the others repeat what Meridian's transport logs in one line.
     private static final List<String> REPEATING = List.of(
             "com.alipay.sofa.jraft.rpc.impl.AbstractClientService",

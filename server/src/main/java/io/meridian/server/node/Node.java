@@ -151,6 +151,7 @@ public final class Node implements AutoCloseable {
         Stream.of(adminAddress(), config.listen().resp(), config.listen().rest())
                 .forEach(at -> registerPort(shared, at.port()));
         config.management().listen().ifPresent(at -> registerPort(shared, at.port()));
+        config.kafka().listen().ifPresent(at -> registerPort(shared, at.port()));
         permanentComponents = components.size();
         requireHeap(shared.heapBytes());
         Discovery discovery = new Discovery(config.control(), shared.addresses());

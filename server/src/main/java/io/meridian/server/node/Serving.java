@@ -11,6 +11,7 @@ import io.meridian.control.move.Mover;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.Topology;
@@ -104,6 +105,7 @@ public final class Serving implements AutoCloseable {
     private final CatalogParts catalog;
     private final UsageParts usage;
     private final QueueParts queue;
+    private final KafkaParts kafka;
     private final PlacementParts placement;
     private final Mover mover;
     private final RespServer resp;
@@ -189,6 +191,7 @@ public final class Serving implements AutoCloseable {
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
             this.queue = opened(new QueueParts(config, shared, metadata::topology, store, router, catalog));
+            this.kafka = opened(new KafkaParts(config, metadata::topology, store, router));
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -206,6 +209,11 @@ public final class Serving implements AutoCloseable {
                     "listen.rest",
                     config.listen().rest(),
                     at -> frontends.restServer(at, usage.restRoutes(), queue.restService())));
+            if (config.kafka().listen().isPresent()) {
+                KafkaServer port =
+                        listening("listen.kafka", config.kafka().listen().get(), at -> kafka.listen(frontends, at));
+                opened(shared.ports().add(port.address().getPort()));
+            }
             isServing = true;
         } catch (IOException | StoreException | RuntimeException failed) {
             close();
@@ -304,7 +312,7 @@ public final class Serving implements AutoCloseable {
         return limits.memoryBytes();
     }
 
-    /** The maximum number of clients, for RESP and HTTP each. */
+    /** The maximum number of clients, for RESP, HTTP and Kafka each. */
     int maxClients() {
         return limits.connections();
     }
@@ -339,6 +347,10 @@ public final class Serving implements AutoCloseable {
 
     public QueueParts queue() {
         return queue;
+    }
+
+    public KafkaParts kafka() {
+        return kafka;
     }
 
     public CatalogParts catalog() {
@@ -499,7 +511,7 @@ public final class Serving implements AutoCloseable {
     /** Drops all client and peer connections immediately, as if this machine had crashed. */
     public void crash() {
         isServing = false;
-        for (AutoCloseable part : List.of(queue, peerServer, transport, resp, rest, metadata)) {
+        for (AutoCloseable part : List.of(queue, peerServer, transport, resp, rest, kafka, metadata)) {
             closeQuietly(part);
         }
         channels.close();
@@ -531,6 +543,7 @@ public final class Serving implements AutoCloseable {
     private void drainRequests(long deadlineNanos) {
         resp.stopReading();
         rest.stopReading();
+        kafka.server().ifPresent(KafkaServer::stopReading);
         long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         try {
             if (!router.sessions().awaitAnswers(millis)) {
@@ -543,6 +556,7 @@ public final class Serving implements AutoCloseable {
         }
         resp.shutdownOutput();
         rest.shutdownOutput();
+        kafka.server().ifPresent(KafkaServer::shutdownOutput);
         router.reportUsage();
     }
 

@@ -39,6 +39,15 @@ public record ClusterPlan(List<String> regions, int nodesPerRegion, int groups, 
         return new ClusterPlan(regions, nodesPerRegion, groups, roundTripMillis, settings + more + "\n");
     }
 
+    /** Gives each node a Kafka port. Lines that follow immediately, indented by two spaces, extend "kafka". */
+    public ClusterPlan withKafka() {
+        return with("kafka:\n  managed-disk-bytes-max: 4GiB");
+    }
+
+    boolean hasKafka() {
+        return settings.lines().anyMatch("kafka:"::equals);
+    }
+
     /** Returns whether the settings override the cluster name "test". */
     boolean namesCluster() {
         return settings.lines().anyMatch(line -> line.startsWith("cluster:"));

@@ -51,6 +51,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Path folder;
     private final Map<String, Integer> peerPorts = new ConcurrentHashMap<>();
     private final Map<String, Integer> respPorts = new ConcurrentHashMap<>();
+    private final Map<String, Integer> kafkaPorts = new ConcurrentHashMap<>();
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final PeerAddresses addresses = new PeerAddresses();
     private final ProcessPorts listeningPorts = new ProcessPorts();
@@ -100,6 +101,9 @@ public final class LocalCluster implements AutoCloseable {
         int port = FreePorts.next();
         peerPorts.put(node, port);
         respPorts.put(node, FreePorts.next());
+        if (plan.hasKafka()) {
+            kafkaPorts.put(node, FreePorts.next());
+        }
         addresses.put(node, "127.0.0.1", port);
     }
 
@@ -214,6 +218,7 @@ public final class LocalCluster implements AutoCloseable {
         yaml.append("\nlisten:\n  rest: 127.0.0.1:0\n  admin: 127.0.0.1:0\n");
         yaml.append(plan.settings().contains("  accounts:") ? "  console: 127.0.0.1:0\n" : "");
         yaml.append("  resp: 127.0.0.1:").append(respPorts.get(name)).append('\n');
+        yaml.append(plan.hasKafka() ? "  kafka: " + kafka(name) + "\n" : "");
         yaml.append("  peer: 127.0.0.1:").append(peerPorts.get(name)).append("\nregions:\n");
         Map<String, List<String>> regions = new LinkedHashMap<>();
         plan.regions().forEach(region -> regions.put(region, new ArrayList<>(plan.nodesOf(region))));
@@ -228,6 +233,9 @@ public final class LocalCluster implements AutoCloseable {
             yaml.append("  ").append(region).append(":\n");
             addAddresses("nodes", nodes, peerPorts, yaml);
             addAddresses("resp", nodes, respPorts, yaml);
+            if (plan.hasKafka()) {
+                addAddresses("kafka", nodes, kafkaPorts, yaml);
+            }
             if (plan.groups() > 0 && region.equals(plan.regions().getFirst())) {
                 yaml.append("    groups: ").append(plan.groups()).append('\n');
             }
@@ -314,6 +322,11 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the event loops that all nodes use for their clients. */
+    public EventLoops loops() {
+        return loops;
+    }
+
     public ClusterPlan plan() {
         return plan;
     }
@@ -339,6 +352,11 @@ public final class LocalCluster implements AutoCloseable {
 
     public InetSocketAddress resp(String name) {
         return node(name).respAddress();
+    }
+
+    /** Returns a node's address for Kafka clients, in a plan {@link ClusterPlan#withKafka}. */
+    public String kafka(String name) {
+        return "127.0.0.1:" + Objects.requireNonNull(kafkaPorts.get(name), name);
     }
 
     public String adminUrl(String name) {

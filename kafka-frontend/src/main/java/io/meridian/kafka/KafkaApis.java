@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.KafkaNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The Kafka requests that this version serves, besides those with which a connection starts. */
+public final class KafkaApis {
+    private KafkaApis() {}
+
+    public static List<KafkaApi> of(KafkaNode node) {
+        List<KafkaApi> apis = new ArrayList<>();
+        // Producing and fetching.
+
+        // The cluster and the administration of topics.
+
+        // Consumer groups.
+
+        // Producer ids and transactions.
+
+        return List.copyOf(apis);
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.api;
+
+import io.meridian.engine.segment.SegmentReader;
+import io.meridian.metadata.HostPort;
+import io.meridian.metadata.NodeId;
+import io.meridian.metadata.Topology;
+import io.meridian.router.Router;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that request handlers are built from.
+ *
+ * @param topology the newest one that the node knows
+ * @param addresses where Kafka clients reach the nodes that have an address configured
+ */
+public record KafkaNode(
+        Router router,
+        Supplier<Topology> topology,
+        Map<NodeId, HostPort> addresses,
+        SegmentReader segments,
+        TopicPolicies policies) {}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.session;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Permissions;
+import io.meridian.kafka.api.TopicRights;
+
+/**
+ * Derives a user's rights from what it may do with a stream at the key {@code topic:<name>}, {@code group:<name>} or
+ * {@code transaction:<id>}.
+ */
+record KeyRights(Permissions permissions, CommandTable commands) implements TopicRights {
+    @Override
+    public boolean mayConsume(String topic) {
+        return allows("XRANGE", "topic:" + topic, "-", "+");
+    }
+
+    @Override
+    public boolean mayProduce(String topic) {
+        return allows("XADD", "topic:" + topic, "*", "value", "");
+    }
+
+    @Override
+    public boolean mayAdminister(String topic) {
+        return allows("DEL", "topic:" + topic);
+    }
+
+    @Override
+    public boolean mayUseGroup(String group) {
+        return allows("XRANGE", "group:" + group, "-", "+");
+    }
+
+    @Override
+    public boolean mayDeleteGroup(String group) {
+        return allows("DEL", "group:" + group);
+    }
+
+    @Override
+    public boolean mayTransact(String transactionalId) {
+        return allows("XADD", "transaction:" + transactionalId, "*", "value", "");
+    }
+
+    private boolean allows(String... words) {
+        if (permissions.allowsEverything()) {
+            return true;
+        }
+        Args line = Args.of(words);
+        return permissions.denial(commands.require(line).spec(), line).isEmpty();
+    }
+}

@@ -1,0 +1,490 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.wire;
+
+import io.meridian.engine.Reply;
+import io.meridian.engine.command.Session;
+import io.meridian.kafka.session.RoutedTopicSession;
+import io.meridian.router.LoopContext;
+import io.meridian.router.RouterSession;
+import io.meridian.router.common.Access;
+import io.meridian.router.common.ClientOrigin;
+import io.meridian.router.common.Connection;
+import io.meridian.router.listener.ClientPort;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One Kafka client's connection: starts its requests one at a time, each on a virtual thread, and writes their
+ * responses in the same order. An idle connection has no thread.
+ *
+ * <p>Confined to the event loop, except for {@link #kill}. No request starts while the client is not reading.
+ */
+final class KafkaConnection extends ChannelInboundHandlerAdapter implements Connection {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+    private static final ThreadFactory HANDLERS =
+            Thread.ofVirtual().name("kafka-request").factory();
+
+    /** Java's producer has five requests in flight; librdkafka's has any number. */
+    private static final int IN_FLIGHT_MAX = 16;
+
+    private static final int LOGIN_FRAME_BYTES_MAX = 16 * 1024;
+    private static final int CLIENT_NAME_CHARS_MAX = 128;
+    private static final long USERS_RETRY_MILLIS = 50;
+
+    /** How long a response may stay unread, and a request may hold budget that others wait for. */
+    private static final long STALL_MILLIS = 15_000;
+
+    private final PortContext port;
+    private final Channel channel;
+    private final LoopContext loop;
+    private final FrameReader frames;
+    // The requests whose responses have not been passed to the socket, in order.
+    private final ArrayDeque<Slot> slots = new ArrayDeque<>();
+    private @Nullable Open open;
+    private Exchange.@Nullable Peer peer;
+    // The request whose handler is running; null if there is none.
+    private @Nullable Slot running;
+    private @Nullable Future<?> deadline;
+    private @Nullable Future<?> stallCheck;
+    // What the previous check found: the partial frame, and the oldest request.
+    private FrameReader.@Nullable Frame checkedFrame;
+    private @Nullable Slot checkedSlot;
+    private long activeNanos = System.nanoTime();
+    private boolean isInputShutdown;
+    // Whether no further request starts.
+    private boolean isStopped;
+    private boolean closesWhenAnswered;
+
+    private record Open(RouterSession session, SessionChannel commands, RoutedTopicSession topics) {}
+
+    private static final class Slot {
+        private final FrameReader.Frame frame;
+        private final ApiKeys key;
+        private @Nullable Exchange exchange;
+        private Exchange.@Nullable Outcome outcome;
+
+        Slot(FrameReader.Frame frame, ApiKeys key) {
+            this.frame = frame;
+            this.key = key;
+        }
+    }
+
+    KafkaConnection(PortContext port, Channel channel) {
+        this.port = port;
+        this.channel = channel;
+        this.loop = port.node().router().loopContext(channel.eventLoop());
+        this.frames = new FrameReader(
+                port.node().router().requestBudget(),
+                () -> open().session.access().map(Access::databaseId).orElse(0),
+                () -> onLoop(this::advance));
+    }
+
+    private Open open() {
+        return Objects.requireNonNull(open);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        RouterSession session = loop.open(KafkaFrontend.INSTANCE, this);
+        session.client().library("LIB-NAME", "kafka");
+        SessionChannel commands =
+                new SessionChannel(session, loop, port.limits().requestBytesMax());
+        open = new Open(session, commands, new RoutedTopicSession(port.node(), commands));
+        deadline = schedule(
+                this::checkDeadline,
+                Math.min(port.limits().loginMillis(), port.limits().idleMillis()));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        open().session.traffic().read(bytes.readableBytes());
+        if (isStopped || closesWhenAnswered) {
+            bytes.release();
+        } else {
+            frames.add(bytes);
+            advance();
+        }
+    }
+
+    // ---------------------------------------------------------------- requests
+
+    /** Does whatever has become possible: takes frames, starts the next request, or closes. */
+    private void advance() {
+        if (!channel.isActive()) {
+            return;
+        }
+        if (!isStopped) {
+            try {
+                readFrames();
+            } catch (InvalidRequestException refused) {
+                refuseInput(String.valueOf(refused.getMessage()));
+            }
+            startNext();
+            // Reading goes on during a long Fetch, so that a disconnect is noticed.
+            channel.config().setAutoRead(!frames.hasBacklog() && !isInputShutdown);
+        }
+        if (slots.isEmpty() && (closesWhenAnswered || (isInputShutdown && !frames.hasBacklog()))) {
+            var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> kill());
+        } else if (stallCheck == null && (!slots.isEmpty() || frames.partial() != null)) {
+            stallCheck = schedule(this::checkStall, STALL_MILLIS / 2);
+        }
+    }
+
+    /** Takes no more frames, and closes once the earlier ones are answered. */
+    private void refuseInput(String reason) {
+        port.counts().refusedFrame();
+        LOG.debug("disconnecting {}: {}", remoteAddress(), reason);
+        frames.close();
+        closesWhenAnswered = true;
+    }
+
+    private void readFrames() {
+        boolean hasAccess = open().session.access().isPresent();
+        while (slots.size() < (hasAccess ? IN_FLIGHT_MAX : 1)) {
+            FrameReader.Frame frame = frames.next(hasAccess ? port.limits().requestBytesMax() : LOGIN_FRAME_BYTES_MAX);
+            if (frame == null) {
+                return;
+            }
+            ByteBuffer bytes = frame.bytes();
+            if (bytes.remaining() < Short.BYTES || !ApiKeys.hasId(bytes.getShort(0))) {
+                frame.release();
+                throw new InvalidRequestException("a request with an unknown key");
+            }
+            slots.add(new Slot(frame, ApiKeys.forId(bytes.getShort(0))));
+        }
+    }
+
+    private void startNext() {
+        Slot slot = running == null && channel.isWritable() ? firstUnstarted() : null;
+        if (slot == null) {
+            return;
+        }
+        Optional<Access> access = open().session.accessFor(slot.key.name);
+        if (isStopped || !channel.isActive()) {
+            // The access has been revoked.
+            return;
+        }
+        if (slot.key != ApiKeys.API_VERSIONS && access.isEmpty()) {
+            refuseInput(slot.key + " before authentication");
+            stop();
+            return;
+        }
+        running = slot;
+        if (slot.key != ApiKeys.API_VERSIONS && access.get().isProvisional()) {
+            // Handlers check rights themselves, so they need the real ones. The deadline ends this wait.
+            var _ = schedule(this::handlerReturned, USERS_RETRY_MILLIS);
+            return;
+        }
+        access.ifPresent(open().commands::access);
+        Exchange exchange = new Exchange(port, peer(), slot.frame, access);
+        slot.exchange = exchange;
+        HANDLERS.newThread(() -> run(slot, exchange)).start();
+    }
+
+    private @Nullable Slot firstUnstarted() {
+        for (Slot slot : slots) {
+            if (slot.exchange == null) {
+                return slot;
+            }
+        }
+        return null;
+    }
+
+    /** Built for the first request, when the PROXY header and the TLS handshake have been read. */
+    private Exchange.Peer peer() {
+        if (peer == null) {
+            peer = new Exchange.Peer(
+                    Long.toString(open().session.client().id()),
+                    Objects.requireNonNullElse(origin().address(), (InetSocketAddress) channel.remoteAddress()),
+                    (InetSocketAddress) channel.localAddress(),
+                    channel.pipeline().get(SslHandler.class) == null
+                            ? SecurityProtocol.PLAINTEXT
+                            : SecurityProtocol.SSL,
+                    channel.alloc(),
+                    open().topics,
+                    open().commands::takeThrottleMillis);
+        }
+        return peer;
+    }
+
+    /** Runs on the request's own thread. */
+    private void run(Slot slot, Exchange exchange) {
+        CompletableFuture<Exchange.Outcome> outcome =
+                CompletableFuture.completedFuture(new Exchange.Outcome.Disconnect());
+        try {
+            outcome = exchange.start();
+        } finally {
+            CompletableFuture<Exchange.Outcome> started = outcome;
+            onLoop(() -> {
+                nameClient(exchange.clientId());
+                // Before the next request starts, which it must not if this one ends the connection.
+                var _ = started.thenAccept(result -> completed(slot, exchange, result));
+                handlerReturned();
+            });
+        }
+    }
+
+    private void handlerReturned() {
+        running = null;
+        advance();
+    }
+
+    /** Shows the client id in CLIENT LIST, whose lines allow only visible ASCII characters. */
+    private void nameClient(String id) {
+        if (open().session.client().name().isEmpty()
+                && id.length() <= CLIENT_NAME_CHARS_MAX
+                && id.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            open().session.client().name(id);
+        }
+    }
+
+    // ---------------------------------------------------------------- responses
+
+    /** May run on any thread. */
+    private void completed(Slot slot, Exchange exchange, Exchange.Outcome outcome) {
+        if (!channel.eventLoop().inEventLoop()) {
+            onLoop(() -> completed(slot, exchange, outcome));
+            return;
+        }
+        slot.outcome = outcome;
+        slot.frame.release();
+        exchange.releaseRequest();
+        if (!slots.contains(slot)) {
+            discard(slot);
+            return;
+        }
+        if (outcome instanceof Exchange.Outcome.Disconnect) {
+            stop();
+        }
+        writeCompleted();
+        advance();
+    }
+
+    private void writeCompleted() {
+        while (!slots.isEmpty() && slots.getFirst().outcome != null) {
+            Slot slot = slots.removeFirst();
+            Exchange exchange = Objects.requireNonNull(slot.exchange);
+            activeNanos = System.nanoTime();
+            switch (Objects.requireNonNull(slot.outcome)) {
+                case Exchange.Outcome.Respond(ByteBuf frame) -> write(exchange, frame);
+                case Exchange.Outcome.Omit() -> exchange.releaseResponse();
+                case Exchange.Outcome.Disconnect() -> {
+                    exchange.releaseResponse();
+                    discardAll();
+                    closesWhenAnswered = true;
+                }
+            }
+        }
+    }
+
+    private void write(Exchange exchange, ByteBuf frame) {
+        open().session.traffic().written(frame.readableBytes());
+        ChannelFuture written = channel.writeAndFlush(frame);
+        var _ = written.addListener(result -> {
+            exchange.releaseResponse();
+            if (!result.isSuccess()) {
+                kill();
+            }
+        });
+        if (!written.isDone()) {
+            Future<?> timeout = schedule(this::kill, STALL_MILLIS);
+            var _ = written.addListener(_ -> timeout.cancel(false));
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (channel.isWritable()) {
+            onLoop(this::advance);
+        }
+    }
+
+    // ---------------------------------------------------------------- closing
+
+    private void checkDeadline() {
+        long idleMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - activeNanos);
+        long leftMillis = port.limits().idleMillis() - (slots.isEmpty() ? idleMillis : 0);
+        if (leftMillis <= 0
+                || open().session.access().map(Access::isProvisional).orElse(true)) {
+            kill();
+        } else {
+            deadline = schedule(this::checkDeadline, leftMillis);
+        }
+    }
+
+    /** Disconnects a client that has made no progress since the last check while others wait for its budget. */
+    private void checkStall() {
+        stallCheck = null;
+        FrameReader.Frame partial = frames.partial();
+        Slot oldest = slots.peekFirst();
+        boolean isStalled = oldest == null ? Objects.equals(partial, checkedFrame) : oldest.equals(checkedSlot);
+        checkedFrame = partial;
+        checkedSlot = oldest;
+        if (isStalled
+                && ((partial != null && partial.blocksOthers())
+                        || slots.stream().anyMatch(slot -> slot.frame.blocksOthers()))) {
+            kill();
+        }
+        advance();
+    }
+
+    /** Starts no further request, and ends the waits of the running one. */
+    void stop() {
+        isStopped = true;
+        frames.close();
+        while (!slots.isEmpty() && slots.getLast().exchange == null) {
+            discard(slots.removeLast());
+        }
+        // Input is discarded from now on. Closing a socket with unread input would reset it, and lose responses.
+        channel.config().setAutoRead(!isInputShutdown);
+        if (open != null) {
+            open.topics.endWaits();
+        }
+    }
+
+    private void discardAll() {
+        slots.forEach(KafkaConnection::discard);
+        slots.clear();
+    }
+
+    /** Frees what a request holds. One that is in progress is discarded again when it completes. */
+    private static void discard(Slot slot) {
+        if (slot.exchange == null) {
+            slot.frame.release();
+        } else if (slot.outcome != null) {
+            if (slot.outcome instanceof Exchange.Outcome.Respond(ByteBuf frame)) {
+                frame.release();
+            }
+            slot.exchange.releaseResponse();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            // The requests that have arrived still run: with acks=0, a producer closes right after its last one.
+            isInputShutdown = true;
+            open().topics.endWaits();
+            advance();
+        } else if (event == SslHandshakeCompletionEvent.SUCCESS && open != null) {
+            // The server name is known only now, and may exclude the anonymous database.
+            open.session.admit(open.session.access());
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        stop();
+        discardAll();
+        Stream.of(deadline, stallCheck).filter(Objects::nonNull).forEach(timer -> timer.cancel(false));
+        if (open != null) {
+            open.session.close();
+            open.commands.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException || cause instanceof DecoderException) {
+            LOG.debug(
+                    "the connection of {} has failed: {}",
+                    remoteAddress(),
+                    cause.getClass().getName());
+        } else {
+            LOG.error("disconnecting {}", remoteAddress(), cause);
+        }
+        kill();
+    }
+
+    private Future<?> schedule(Runnable action, long millis) {
+        return channel.eventLoop().schedule(action, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void onLoop(Runnable action) {
+        try {
+            channel.eventLoop().execute(action);
+        } catch (RejectedExecutionException _) {
+            LOG.debug("the event loop of {} has stopped", remoteAddress());
+        }
+    }
+
+    // ---------------------------------------------------------------- the router's view
+
+    /** Members of a group wait for each other for minutes, which must not delay a shutdown. */
+    @Override
+    public boolean hasRunningHandler() {
+        return !open().commands.isDelayed()
+                && slots.stream()
+                        .anyMatch(slot -> slot.outcome == null
+                                && slot.key != ApiKeys.JOIN_GROUP
+                                && slot.key != ApiKeys.SYNC_GROUP);
+    }
+
+    @Override
+    public void closeAfterReply() {
+        stop();
+        closesWhenAnswered = true;
+        advance();
+    }
+
+    @Override
+    public void kill() {
+        var _ = channel.close();
+    }
+
+    @Override
+    public void resume() {
+        onLoop(() -> open().commands.resume());
+    }
+
+    @Override
+    public String remoteAddress() {
+        return ClientPort.clientText(channel);
+    }
+
+    @Override
+    public String localAddress() {
+        return ClientPort.text(channel.localAddress());
+    }
+
+    @Override
+    public ClientOrigin origin() {
+        return port.origins().of(channel);
+    }
+
+    /** Kafka has no reply modes. */
+    @Override
+    public void replies(Session.ReplyMode mode) {}
+
+    /** Kafka has no push messages. */
+    @Override
+    public void push(Reply message) {}
+}

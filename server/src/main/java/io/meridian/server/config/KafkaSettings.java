@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.config;
+
+import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.kafka.api.TopicPolicies;
+import io.meridian.kafka.api.TopicPolicy;
+import io.meridian.metadata.HostPort;
+import io.meridian.metadata.NodeId;
+import io.meridian.server.config.schema.Setting;
+import io.meridian.server.config.schema.SettingType;
+import io.meridian.server.config.schema.Values;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The settings of topics and of the Kafka port.
+ *
+ * @param listen empty if the port is off
+ * @param addresses the advertised addresses, for the nodes that have one configured
+ */
+public record KafkaSettings(
+        Optional<HostPort> listen, Map<NodeId, HostPort> addresses, Duration idleTimeout, TopicPolicies policies) {
+    private static final SettingType<Integer> PARTITION_COUNT = SettingType.count(1, 100_000);
+    private static final SettingType<Long> DISK_SIZE = SettingType.bytes("1KiB", "1024TiB");
+
+    static final Setting<HostPort> LISTEN = Setting.optional(
+            "listen.kafka",
+            SettingType.LISTEN_ADDRESS,
+            "The address for Kafka clients. Port 0: any free port. If unset, the node does not serve them.");
+    static final Setting<HostPort> ADVERTISED = Setting.optional(
+            "regions.<region>.kafka.<node>",
+            SettingType.PEER_ADDRESS,
+            "The node's address as advertised to Kafka clients, which learn of all nodes of the region that have one. "
+                    + "If unset, each node advertises only itself, at the address that the client connected to.");
+
+    static final Setting<Boolean> AUTO_CREATE = Setting.withDefault(
+            "kafka.auto-create",
+            SettingType.BOOLEAN,
+            "true",
+            "Whether a client that asks for an unknown topic creates it. Use the same `kafka` settings on all nodes; "
+                    + "their limits apply to each database.");
+    static final Setting<Integer> DEFAULT_PARTITIONS = Setting.withDefault(
+            "kafka.default-partitions",
+            PARTITION_COUNT,
+            "1",
+            "The number of partitions of a topic whose creator names none.");
+    static final Setting<Integer> PARTITIONS = Setting.withDefault(
+            "kafka.partitions-max", PARTITION_COUNT, "4000", "The most partitions of all of a database's topics.");
+    static final Setting<Long> DISK_BYTES = Setting.optional(
+            "kafka.disk-bytes-max",
+            DISK_SIZE,
+            "The size of a configured database's records on one replica, beyond which producers are refused. If "
+                    + "unset, only the disk limits it.");
+    static final Setting<Long> MANAGED_DISK_BYTES = Setting.withDefault(
+            "kafka.managed-disk-bytes-max", DISK_SIZE, "1GiB", "The same for each managed database.");
+    static final Setting<Duration> IDLE_TIMEOUT = Setting.withDefault(
+            "kafka.idle-timeout",
+            SettingType.duration("1s", "1d"),
+            "10m",
+            "How long a Kafka connection may stay without a request before it is closed.");
+
+    static final Setting<Boolean> OWN_AUTO_CREATE = own(AUTO_CREATE, SettingType.BOOLEAN);
+    static final Setting<Integer> OWN_DEFAULT_PARTITIONS = own(DEFAULT_PARTITIONS, PARTITION_COUNT);
+    static final Setting<Integer> OWN_PARTITIONS = own(PARTITIONS, PARTITION_COUNT);
+    static final Setting<Long> OWN_DISK_BYTES = own(DISK_BYTES, DISK_SIZE);
+
+    /** In documentation order, without the addresses. */
+    static final List<Setting<?>> ALL = List.of(
+            AUTO_CREATE,
+            DEFAULT_PARTITIONS,
+            PARTITIONS,
+            DISK_BYTES,
+            MANAGED_DISK_BYTES,
+            IDLE_TIMEOUT,
+            OWN_AUTO_CREATE,
+            OWN_DEFAULT_PARTITIONS,
+            OWN_PARTITIONS,
+            OWN_DISK_BYTES);
+
+    public KafkaSettings {
+        addresses = Map.copyOf(addresses);
+    }
+
+    private static <T> Setting<T> own(Setting<T> general, SettingType<T> type) {
+        return Setting.optional(
+                "databases.<database>." + general.name(), type, "Replaces `" + general.name() + "` for this database.");
+    }
+
+    static KafkaSettings of(Values values, Map<NodeId, HostPort> addresses) {
+        TopicPolicy managed = new TopicPolicy(
+                new TopicLimits(values.get(PARTITIONS), values.get(MANAGED_DISK_BYTES)),
+                values.get(AUTO_CREATE),
+                values.get(DEFAULT_PARTITIONS));
+        Map<String, TopicPolicy> configured = new HashMap<>();
+        for (String database : values.keysUnder("databases")) {
+            configured.put(database, policyOf(values, database));
+        }
+        return new KafkaSettings(
+                values.find(LISTEN), addresses, values.get(IDLE_TIMEOUT), new TopicPolicies(managed, configured));
+    }
+
+    private static TopicPolicy policyOf(Values values, String database) {
+        return new TopicPolicy(
+                new TopicLimits(
+                        values.find(OWN_PARTITIONS, database).orElse(values.get(PARTITIONS)),
+                        values.find(OWN_DISK_BYTES, database)
+                                .or(() -> values.find(DISK_BYTES))
+                                .orElse(0L)),
+                values.find(OWN_AUTO_CREATE, database).orElse(values.get(AUTO_CREATE)),
+                values.find(OWN_DEFAULT_PARTITIONS, database).orElse(values.get(DEFAULT_PARTITIONS)));
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.server.node;
+
+import io.meridian.kafka.KafkaApis;
+import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.wire.KafkaLimits;
+import io.meridian.kafka.wire.KafkaServer;
+import io.meridian.metadata.Topology;
+import io.meridian.router.Router;
+import io.meridian.router.listener.ClientOrigins;
+import io.meridian.router.listener.ClientTls;
+import io.meridian.server.config.NodeConfig;
+import io.meridian.server.tls.Certificates;
+import io.meridian.store.Store;
+import io.netty.bootstrap.ServerBootstrap;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Wires the components of topics, and the Kafka port if it is configured. */
+public final class KafkaParts implements AutoCloseable {
+    /** Responses may use up to 1/N of the heap's size, and parsed requests as much again. */
+    private static final long BUDGET_HEAP_DIVISOR = 16;
+
+    private static final long LOGIN_MILLIS = 10_000;
+
+    private final KafkaNode node;
+    private final List<KafkaApi> apis;
+    private volatile Optional<KafkaServer> server = Optional.empty();
+
+    KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router) {
+        this.node = new KafkaNode(
+                router,
+                topology,
+                config.kafka().addresses(),
+                store.segments(),
+                config.kafka().policies());
+        this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node) : List.of();
+    }
+
+    /** Opens the Kafka port. */
+    KafkaServer listen(Frontends frontends, InetSocketAddress address) throws IOException {
+        NodeConfig config = frontends.config();
+        EventLoops loops = frontends.shared().loops();
+        KafkaServer started = new KafkaServer(
+                node,
+                apis,
+                new KafkaLimits(
+                        config.limits().requestBytes(),
+                        frontends.shared().heapBytes() / BUDGET_HEAP_DIVISOR,
+                        frontends.limits()::connections,
+                        LOGIN_MILLIS,
+                        config.kafka().idleTimeout().toMillis()),
+                new ServerBootstrap().group(loops.group()).channel(loops.channelType()),
+                frontends.certificates().map(Certificates::forResp).orElse(ClientTls.NONE),
+                new ClientOrigins(config.access().kafka(), config.access().domain()),
+                address);
+        server = Optional.of(started);
+        return started;
+    }
+
+    public KafkaNode node() {
+        return node;
+    }
+
+    /** Empty unless {@code listen.kafka} is set. */
+    public Optional<KafkaServer> server() {
+        return server;
+    }
+
+    @Override
+    public void close() {
+        server.ifPresent(KafkaServer::close);
+    }
+}

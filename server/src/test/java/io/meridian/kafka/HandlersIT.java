@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.ReadPartitions;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.wire.RequestCounts;
+import io.meridian.router.common.RouterErrors;
+import io.meridian.server.testing.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What the port promises its handlers: the session, the order of responses, errors and bounded memory. */
+class HandlersIT {
+    @RegisterExtension
+    final KafkaFixture kafka = new KafkaFixture();
+
+    private final String topic = KafkaFixture.unique("handlers");
+
+    private HandlerPort open(KafkaApi... apis) {
+        return HandlerPort.open(kafka.cluster(), KafkaFixture.NODE, 60_000, apis);
+    }
+
+    private <T> CompletableFuture<T> inSession(Function<TopicSession, T> action) {
+        return HandlerPort.inSession(kafka.cluster(), KafkaFixture.NODE, action);
+    }
+
+    static Append appendTo(String topic) {
+        long now = System.currentTimeMillis();
+        Bytes batch =
+                new BatchBuilder(now).add(null, Bytes.of("value"), List.of()).build();
+        return new Append(List.of(new Append.Batch(topic, 0, batch, true, now)));
+    }
+
+    static ReadPartitions startOf(String topic) {
+        return new ReadPartitions(List.of(new ReadPartitions.Position(Topic.Ref.of(topic), 0, 0)));
+    }
+
+    @Test
+    void submittedWritesAreAppliedInOrderAndSeenByTheNextRead() {
+        inSession(session -> {
+                    var _ = session.write(new EnsureTopic(topic, 1));
+                    var appends = IntStream.range(0, 200)
+                            .mapToObj(_ -> session.submit(appendTo(topic)))
+                            .toList();
+                    assertThat(session.read(startOf(topic)).getFirst().endOffset())
+                            .isEqualTo(200);
+                    assertThat(session.readLatest(startOf(topic)).getFirst().endOffset())
+                            .isEqualTo(200);
+                    for (int i = 0; i < appends.size(); i++) {
+                        assertThat(appends.get(i).join().getFirst().baseOffset())
+                                .isEqualTo(i);
+                    }
+                    return true;
+                })
+                .join();
+    }
+
+    @Test
+    void aWatchWakesOnlyForItsOwnTopic() {
+        inSession(session -> {
+                    long number = session.write(new EnsureTopic(topic, 1)).number();
+                    var _ = session.write(new EnsureTopic(topic + "-other", 1));
+                    try (TopicSession.Watch watch = session.watch(List.of(number))) {
+                        var _ = session.write(appendTo(topic + "-other"));
+                        assertThat(watch.await(20)).isFalse();
+                        var _ = inSession(other -> other.write(appendTo(topic)));
+                        assertThat(watch.await(60_000)).isTrue();
+                    }
+                    return true;
+                })
+                .join();
+    }
+
+    @Test
+    void aWatchEndsWhenItsClientCloses() {
+        CompletableFuture<Boolean> woken = new CompletableFuture<>();
+        try (HandlerPort port = open(HandlerPort.heartbeat(call -> {
+            try (TopicSession.Watch watch = call.session().watch(List.of(Long.MAX_VALUE))) {
+                woken.complete(watch.await(600_000));
+            }
+            return CompletableFuture.completedFuture(new HeartbeatResponseData());
+        }))) {
+            try (RawKafka raw = port.connect()) {
+                var _ = raw.send(new HeartbeatRequestData(), 4);
+            }
+            assertThat(woken).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(false);
+        }
+    }
+
+    @Test
+    void responsesKeepTheOrderOfRequestsThatCompleteInReverse() {
+        CompletableFuture<HeartbeatResponseData> slow = new CompletableFuture<>();
+        AtomicInteger started = new AtomicInteger();
+        try (HandlerPort port = open(HandlerPort.heartbeat(_ -> started.incrementAndGet() == 1
+                        ? slow
+                        : CompletableFuture.failedFuture(new CommandException(RouterErrors.LOOKUP_PENDING))));
+                RawKafka raw = port.connect()) {
+            List<RequestHeader> sent = IntStream.range(0, 3)
+                    .mapToObj(_ -> raw.send(new HeartbeatRequestData(), 4))
+                    .toList();
+            Await.until("all have started", () -> started.get() == 3);
+            slow.complete(new HeartbeatResponseData());
+            assertThat(sent.stream()
+                            .map(each -> Errors.forCode(raw.receive(each, HeartbeatResponseData.class)
+                                    .errorCode())))
+                    .containsExactly(Errors.NONE, Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_NOT_AVAILABLE);
+            assertThat(port.server().counts().responses())
+                    .containsEntry(new RequestCounts.Outcome("Heartbeat", "COORDINATOR_NOT_AVAILABLE"), 2L);
+        }
+    }
+
+    @Test
+    void requestsWithoutResponsesAllRunAlthoughTheirClientHasClosed() {
+        AtomicInteger started = new AtomicInteger();
+        try (HandlerPort port = open(HandlerPort.heartbeat(call -> {
+            started.incrementAndGet();
+            call.omitResponse();
+            return CompletableFuture.completedFuture(new HeartbeatResponseData());
+        }))) {
+            try (RawKafka raw = port.connect()) {
+                IntStream.range(0, 200)
+                        .forEach(_ -> raw.send(new HeartbeatRequestData().setGroupId("g".repeat(9_000)), 4));
+            }
+            Await.until(() -> "all have run: " + started, () -> started.get() == 200);
+        }
+    }
+
+    @Test
+    void aRequestWithTooManyElementsIsNotHandled() {
+        MetadataRequestData request = new MetadataRequestData();
+        IntStream.range(0, 600_000).forEach(_ -> request.topics().add(new MetadataRequestData.MetadataRequestTopic()));
+        try (HandlerPort port = open(KafkaApi.of(
+                        ApiKeys.METADATA, 0, 12, MetadataRequestData.class, (_, _) -> new MetadataResponseData()));
+                RawKafka raw = port.connect()) {
+            var _ = raw.send(request, 1);
+            assertThat(raw.isClosedByBroker()).isTrue();
+            Await.until("the budget is free", () -> port.server().heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void aClientThatDoesNotReadHoldsOneLargeResponse() {
+        AtomicInteger started = new AtomicInteger();
+        byte[] large = new byte[HandlerPort.BUDGET_BYTES / 2];
+        try (HandlerPort port = open(KafkaApi.of(ApiKeys.SYNC_GROUP, 0, 5, SyncGroupRequestData.class, (_, _) -> {
+            started.incrementAndGet();
+            return new SyncGroupResponseData().setAssignment(large);
+        }))) {
+            try (RawKafka raw = port.connect()) {
+                List<RequestHeader> sent = IntStream.range(0, 6)
+                        .mapToObj(_ -> raw.send(new SyncGroupRequestData(), 3))
+                        .toList();
+                Await.until("a response is waiting", () -> port.server().heldBytes() > 0);
+                for (int i = 0; i < 4; i++) {
+                    // The socket's buffers may take one more.
+                    assertThat(started.get()).isLessThanOrEqualTo(i + 2);
+                    assertThat(raw.receive(sent.get(i), SyncGroupResponseData.class)
+                                    .assignment())
+                            .hasSameSizeAs(large);
+                }
+            }
+            Await.until("the budget is free", () -> port.server().heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void anIdleConnectionIsClosed() {
+        try (HandlerPort port = HandlerPort.open(kafka.cluster(), KafkaFixture.NODE, 50);
+                RawKafka raw = port.connect()) {
+            assertThat(raw.isClosedByBroker()).isTrue();
+        }
+    }
+}
