@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.control.alarm.AlarmWatch;
 import io.meridian.engine.Args;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
@@ -268,7 +269,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
                     grant.requests(),
                     mayClaim,
                     grant.bytes(),
-                    node.watchOf(outbox).map(AlarmWatch::graceMillis).orElse(0L));
+                    node.graceMillis(outbox));
             add(sync);
         }
 

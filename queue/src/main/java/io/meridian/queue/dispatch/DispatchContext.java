@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
-import io.meridian.engine.entry.Replica;
+import io.meridian.control.alarm.AlarmWatch;
+import io.meridian.control.alarm.AlarmWatches;
+import io.meridian.control.alarm.TaskLoop;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.notify.Effects;
+import io.meridian.engine.queue.Sync;
 import io.meridian.metadata.Database;
 import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.send.Sender;
@@ -17,17 +22,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** What the databases of one node's dispatcher share. */
 final class DispatchContext {
+    /** Longer than another node takes to find a new leader and to report to it. */
+    private static final long GRACE_MILLIS = 4_000;
+
     final Router router;
     final Sender sender;
     final Function<Database, QueuePolicy> policies;
     final Capacity capacity;
-    final DispatchLoop loop = new DispatchLoop();
+    final TaskLoop loop = new TaskLoop("queue-dispatch");
     final WakeQueue wakes = new WakeQueue(loop);
     final DispatchStats stats = new DispatchStats();
 
@@ -37,8 +43,8 @@ final class DispatchContext {
     /** The databases that are known to have signing keys. */
     final Set<Integer> databasesWithKeys = new HashSet<>();
 
-    /** One for each local replica. Any thread may use it. */
-    final Map<Replica, AlarmWatch> watches = new ConcurrentHashMap<>();
+    /** Any thread may use it. */
+    final AlarmWatches watches;
 
     /** False once the node is stopping. Any thread may change it. */
     volatile boolean mayClaim = true;
@@ -54,21 +60,23 @@ final class DispatchContext {
 
     private long sequence;
 
-    DispatchContext(Router router, Sender sender, Function<Database, QueuePolicy> policies, Capacity capacity) {
+    DispatchContext(
+            Router router,
+            Sender sender,
+            Function<Database, QueuePolicy> policies,
+            Capacity capacity,
+            AlarmWatch.Listener listener) {
         this.router = router;
         this.sender = sender;
         this.policies = policies;
         this.capacity = capacity;
+        this.watches =
+                new AlarmWatches(router, new AlarmWatch.Kind(Effects.ALARMS, KeyspaceView::alarms), loop, listener);
         this.routes = router.newProposer().newReader();
     }
 
     long nextSequence() {
         return ++sequence;
-    }
-
-    /** The cluster's agreed wall clock. */
-    long nowMillis() {
-        return TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros());
     }
 
     Optional<GroupOutbox> outboxOf(String group) {
@@ -92,7 +100,14 @@ final class DispatchContext {
 
     /** The watch on a group's alarms, if this node leads it. */
     Optional<AlarmWatch> watchOf(GroupOutbox outbox) {
-        return outbox.localLeader().map(watches::get);
+        return outbox.localLeader().flatMap(watches::of);
+    }
+
+    /** See {@link Sync#graceMillis}. */
+    long graceMillis(GroupOutbox outbox) {
+        return watchOf(outbox)
+                .map(watch -> Math.max(0, GRACE_MILLIS - watch.millisSinceLeaderChange()))
+                .orElse(0L);
     }
 
     /** Runs an action once a request has ended and it is that action's turn. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
-import io.meridian.engine.entry.GroupView;
+import io.meridian.control.alarm.AlarmWatch;
 import io.meridian.engine.entry.Replica;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
@@ -9,7 +9,6 @@ import io.meridian.queue.common.QueuePolicy;
 import io.meridian.queue.send.Sender;
 import io.meridian.router.Router;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +30,11 @@ public final class Dispatcher implements AutoCloseable {
     private static final long STOP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final DispatchContext node;
-    private final AlarmWatch.Listener listener = new AlarmListener();
 
     /** The databases that are due or have claims here, by id. */
     private final Map<Integer, DatabaseDispatch> active = new LinkedHashMap<>();
 
     private boolean isCheckScheduled;
-    private volatile boolean isClosed;
 
     /**
      * What a node may have in flight.
@@ -49,7 +46,8 @@ public final class Dispatcher implements AutoCloseable {
 
     /** The dispatcher begins with the first {@link #tick}. The caller closes the sender. */
     public Dispatcher(Router router, Sender sender, Function<Database, QueuePolicy> policies, Limits limits) {
-        this.node = new DispatchContext(router, sender, policies, new Capacity(limits.requests, limits.bytes));
+        this.node = new DispatchContext(
+                router, sender, policies, new Capacity(limits.requests, limits.bytes), new AlarmListener());
         router.catalog().onChange(this::onCatalogChange);
     }
 
@@ -58,22 +56,8 @@ public final class Dispatcher implements AutoCloseable {
     }
 
     /** Follows the node's replicas and the clock. Call it about once a second; it does not block. */
-    public synchronized void tick() {
-        if (isClosed) {
-            return;
-        }
-        long nowMillis = node.nowMillis();
-        Map<Replica, AlarmWatch> gone = new HashMap<>(node.watches);
-        for (GroupView view : node.router.views()) {
-            if (view instanceof Replica replica) {
-                gone.remove(replica);
-                node.watches
-                        .computeIfAbsent(replica, _ -> new AlarmWatch(replica, node.loop, listener))
-                        .poll(nowMillis);
-            }
-        }
-        node.watches.keySet().removeAll(gone.keySet());
-        gone.values().forEach(AlarmWatch::close);
+    public void tick() {
+        node.watches.tick();
     }
 
     private final class AlarmListener implements AlarmWatch.Listener {
@@ -173,10 +157,9 @@ public final class Dispatcher implements AutoCloseable {
 
     /** Stops at once, and reports nothing more. */
     @Override
-    public synchronized void close() {
-        isClosed = true;
+    public void close() {
         stopClaiming();
         node.loop.close();
-        node.watches.values().forEach(AlarmWatch::close);
+        node.watches.close();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.control.alarm.TaskLoop;
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
@@ -40,7 +41,7 @@ final class GroupOutbox {
 
     private final Router router;
     private final GroupRoute route;
-    private final DispatchLoop loop;
+    private final TaskLoop loop;
     private final TimeAccounts accounts;
     private final Runnable flushSoon;
 
@@ -70,7 +71,7 @@ final class GroupOutbox {
         void failed(CommandBatch.Outcome outcome, String reason);
     }
 
-    GroupOutbox(Router router, GroupRoute route, DispatchLoop loop) {
+    GroupOutbox(Router router, GroupRoute route, TaskLoop loop) {
         this.router = router;
         this.route = route;
         this.loop = loop;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.control.alarm.TaskLoop;
 import io.meridian.engine.queue.Delivery;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
@@ -23,7 +24,7 @@ final class Requests {
 
     private static final long SLOW_BYTES_PER_MILLI = 4 << 10;
 
-    private final DispatchLoop loop;
+    private final TaskLoop loop;
     private final Capacity.Share share;
     private final DispatchStats stats;
     private final Runnable onRelease;
@@ -59,7 +60,7 @@ final class Requests {
     private record Finished(Attempt attempt, long bytes, Runnable release) {}
 
     /** @param onRelease runs when a request has ended, or has freed its bytes */
-    Requests(DispatchLoop loop, Capacity.Share share, DispatchStats stats, Runnable onRelease) {
+    Requests(TaskLoop loop, Capacity.Share share, DispatchStats stats, Runnable onRelease) {
         this.loop = loop;
         this.share = share;
         this.stats = stats;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.control.alarm.TaskLoop;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class WakeQueue {
     private static final int RUNNING_MAX = 8;
 
-    private final DispatchLoop loop;
+    private final TaskLoop loop;
     private final ArrayDeque<Wake> due = new ArrayDeque<>();
     private final ArrayDeque<Wake> early = new ArrayDeque<>();
     private final Set<Integer> earlyDatabases = new HashSet<>();
@@ -24,7 +25,7 @@ final class WakeQueue {
 
     private record Wake(Replica leader, int database, Consumer<Reply.@Nullable Failure> then) {}
 
-    WakeQueue(DispatchLoop loop) {
+    WakeQueue(TaskLoop loop) {
         this.loop = loop;
     }
 

@@ -10,7 +10,7 @@
  *                      Requests, within Capacity --&gt; Sender
  * </pre>
  *
- * <p>All state belongs to the one thread of {@code DispatchLoop}. Start reading at
+ * <p>All state belongs to the thread {@code queue-dispatch}. Start reading at
  * {@link io.meridian.queue.dispatch.Dispatcher}.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.dispatch;
+package io.meridian.control.alarm;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -10,15 +10,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The dispatcher's thread, which exists only while it has work. Tasks are dropped once it is closed. Thread-safe. */
-final class DispatchLoop implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(DispatchLoop.class);
+/** A thread for short tasks and timers, which exists only while it has work. Thread-safe. */
+public final class TaskLoop implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskLoop.class);
     private static final long KEEP_ALIVE_SECONDS = 10;
 
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("queue-dispatch").factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread;
 
-    DispatchLoop() {
+    public TaskLoop(String name) {
+        thread = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory(), new ThreadPoolExecutor.DiscardPolicy());
         thread.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
         thread.setRemoveOnCancelPolicy(true);
@@ -29,12 +30,12 @@ final class DispatchLoop implements Executor {
         thread.execute(logged(task));
     }
 
-    Future<?> schedule(long delayNanos, Runnable task) {
+    public Future<?> schedule(long delayNanos, Runnable task) {
         return thread.schedule(logged(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Returns a trigger that queues the task, unless it is queued already. */
-    Runnable coalescing(Runnable task) {
+    public Runnable coalescing(Runnable task) {
         AtomicBoolean isQueued = new AtomicBoolean();
         Runnable once = () -> {
             isQueued.set(false);
@@ -52,12 +53,13 @@ final class DispatchLoop implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error failed) {
-                LOG.error("a task of the queue's dispatcher failed", failed);
+                LOG.error("a task of thread '{}' failed", Thread.currentThread().getName(), failed);
             }
         };
     }
 
-    void close() {
+    /** Drops the waiting tasks, and all later ones. */
+    public void close() {
         thread.shutdownNow();
     }
 }

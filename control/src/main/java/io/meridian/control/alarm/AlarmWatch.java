@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.queue.dispatch;
+package io.meridian.control.alarm;
 
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.queue.ClockJumps;
-import io.meridian.engine.queue.Sync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,15 +24,12 @@ import org.jspecify.annotations.Nullable;
  * have set that; see {@link ClockJumps}. It does not know what other processes have done, so it does that again after
  * a restart.
  */
-final class AlarmWatch {
+public final class AlarmWatch {
     /** How far ahead timers are set and sleeping databases are woken. It must exceed the period of {@link #poll}. */
     private static final long HORIZON_MILLIS = 3_000;
 
     /** How soon a new leader that cannot be read yet is tried again. */
     private static final long RETRY_MILLIS = 50;
-
-    /** Longer than another node takes to find a new leader and to report to it. */
-    private static final long GRACE_MILLIS = 4_000;
 
     /** How often distant alarms are read, to notice that the clock has been set back. */
     private static final int POLLS_PER_CLOCK_CHECK = 10;
@@ -44,7 +41,8 @@ final class AlarmWatch {
     private static final int REPORTS_PER_CORRECTION = 2;
 
     private final Replica replica;
-    private final DispatchLoop loop;
+    private final Kind kind;
+    private final TaskLoop loop;
     private final Listener listener;
     private final Runnable scanSoon;
     private final Runnable unregister;
@@ -66,13 +64,20 @@ final class AlarmWatch {
     private boolean isReading;
     private boolean isStale;
 
+    /**
+     * One kind of alarm.
+     *
+     * @param pseudoKey changes when an alarm has become earlier
+     */
+    public record Kind(Effects.Name pseudoKey, Function<KeyspaceView, Alarms> alarms) {}
+
     /** Is called on the loop. */
-    interface Listener {
+    public interface Listener {
         /** A database is due. An alarm that means "at once" counts as not overdue. */
         void onDue(Replica leader, int database, long overdueMillis);
 
         /** A sleeping database will be due within the next few seconds. */
-        void onSoonDue(Replica leader, int database);
+        default void onSoonDue(Replica leader, int database) {}
     }
 
     private record Due(int database, long millis) {}
@@ -80,12 +85,13 @@ final class AlarmWatch {
     /** @param nextMillis the earliest alarm that is not due yet */
     private record Scan(long nowMillis, List<Due> due, List<Integer> sleepers, long nextMillis) {}
 
-    AlarmWatch(Replica replica, DispatchLoop loop, Listener listener) {
+    AlarmWatch(Replica replica, Kind kind, TaskLoop loop, Listener listener) {
         this.replica = replica;
+        this.kind = kind;
         this.loop = loop;
         this.listener = listener;
         this.scanSoon = loop.coalescing(this::scan);
-        Effects.Name alarms = Effects.ALARMS;
+        Effects.Name alarms = kind.pseudoKey;
         this.unregister = replica.whenChanged(alarms.database(), alarms.number(), alarms.key(), this::refresh);
         replica.onLeaderChange(() -> {
             leaderChangeNanos = System.nanoTime();
@@ -93,13 +99,12 @@ final class AlarmWatch {
         });
     }
 
-    /** See {@link Sync#graceMillis}. */
-    long graceMillis() {
-        return Math.max(0, GRACE_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderChangeNanos));
+    public long millisSinceLeaderChange() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderChangeNanos);
     }
 
     /** Has the alarms read again. Any thread may call this. */
-    void refresh() {
+    public void refresh() {
         if (replica.isLeader()) {
             scanSoon.run();
         } else {
@@ -142,7 +147,7 @@ final class AlarmWatch {
         long untilMillis = looksAhead ? nowMillis + HORIZON_MILLIS : nowMillis;
         boolean reportsAll = looksAhead && takeCorrectionReport(keys.aheadMillis());
         looksAhead = false;
-        Alarms alarms = keys.alarms();
+        Alarms alarms = kind.alarms.apply(keys);
         List<Due> due = new ArrayList<>();
         List<Integer> sleepers = new ArrayList<>();
         alarms.forEachDue(reportsAll ? Alarms.NEVER - 1 : untilMillis, database -> {
