@@ -166,6 +166,11 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public long queueBytes() {
+        return memoryBytes() - group.databases().topics.memoryBytes(view.database);
+    }
+
+    @Override
     public boolean isFull() {
         return version != 0 && group.budget().isExhausted();
     }

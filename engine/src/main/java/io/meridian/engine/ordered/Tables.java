@@ -25,11 +25,6 @@ public final class Tables {
         this.keys = keys;
     }
 
-    /** The memory that all rows take. */
-    public long memoryBytes() {
-        return keys.memoryBytes();
-    }
-
     public <V> Optional<V> find(Table<V> table, Key key) {
         return Optional.ofNullable(keys.get(key.in(table.tag()))).map(table.codec()::decode);
     }

@@ -197,6 +197,11 @@ public final class QueueState {
         return keys.headroomBytes();
     }
 
+    /** The memory that the queue's rows take. */
+    public long memoryBytes() {
+        return keys.queueBytes();
+    }
+
     /** Refuses new work in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

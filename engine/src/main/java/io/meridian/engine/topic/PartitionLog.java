@@ -9,11 +9,22 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
+import io.meridian.engine.topic.model.TopicTotals;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The offsets and segments of one partition. */
 public final class PartitionLog {
+    /** The most segments that one step deletes. Changing any of these constants needs a feature level. */
+    public static final int DELETIONS_MAX = 64;
+
+    /** A segment of this size can always be rolled, and each of them entitles the database to one more file. */
+    private static final int AMPLE_SEGMENT_BYTES = 16 << 20;
+
+    /** The further files that a database may have, for each partition of its quota. */
+    private static final int SEGMENTS_PER_PARTITION = 4;
+
     private final TopicState state;
     private final Tables tables;
     private final Topic topic;
@@ -70,24 +81,53 @@ public final class PartitionLog {
             header = header.withAppendTime(state.nowMillis(), records);
         }
         save(state.write(segmentFor(header), header, records));
-        tables.put(TopicTables.PARTITIONS, key, partition.with(header, epoch));
+        Partition longer = partition.with(header, epoch, state.nowMillis());
+        tables.put(TopicTables.PARTITIONS, key, longer);
+        if (exceedsRetention(longer)) {
+            reviewBy(state.nowMillis());
+        }
         state.notifyChange(topic);
         return header;
     }
 
+    private boolean exceedsRetention(Partition partition) {
+        TopicConfig config = topic.config();
+        return config.isEnoughToRetain(partition.bytes())
+                && tables.first(Segment.TABLE, key)
+                        .filter(oldest -> config.isEnoughToRetain(
+                                partition.bytes() - oldest.value().length()))
+                        .isPresent();
+    }
+
     /** The active segment, or a new one if that is too large or too old for this batch. */
     private Segment segmentFor(BatchHeader batch) {
-        TopicConfig config = topic.config();
-        Optional<Segment> reusable = lastSegment()
-                .filter(last -> !last.isSealed()
-                        && last.length() + batch.totalBytes() <= config.segmentBytes()
-                        && state.nowMillis() - last.createdMillis() < config.segmentMillis());
+        Optional<Segment> reusable = lastSegment().filter(last -> !last.isSealed() && !mustRoll(last, batch));
         if (reusable.isPresent()) {
             return reusable.get();
         }
         seal();
-        state.maintainBy(state.nowMillis());
+        reviewBy(state.nowMillis());
         return Segment.empty(state.nonceOf(state.nextNumber()), batch.baseOffset(), state.nowMillis());
+    }
+
+    private boolean mustRoll(Segment active, BatchHeader batch) {
+        TopicConfig config = topic.config();
+        boolean isWanted = active.length() + batch.totalBytes() > config.segmentBytes()
+                || state.nowMillis() - active.createdMillis() >= config.segmentMillis();
+        return isWanted && maySeal(active);
+    }
+
+    /** Whether the database can afford another file. Without this limit, a tiny segment.ms would make one per batch. */
+    public boolean maySeal(Segment active) {
+        TopicTotals totals = state.totals();
+        long allowed =
+                (long) SEGMENTS_PER_PARTITION * state.limits().partitions() + totals.diskBytes() / AMPLE_SEGMENT_BYTES;
+        return active.length() >= AMPLE_SEGMENT_BYTES || totals.segments() < allowed;
+    }
+
+    /** Has the maintenance review this partition at this time or within a second after it, at the latest. */
+    public void reviewBy(long millis) {
+        state.reviews().add(key, millis);
     }
 
     /** Makes the next batch start a new segment. */
@@ -95,28 +135,31 @@ public final class PartitionLog {
         lastSegment().filter(last -> !last.isSealed()).ifPresent(last -> save(last.sealed()));
     }
 
-    /** Raises the start offset, at most to the end, and deletes the segments that lie before it. */
+    /**
+     * Raises the start offset, at most to the end, and deletes the segments that lie before it. If they are many, the
+     * maintenance deletes the rest.
+     */
     public void trimTo(long offset) {
         Partition partition = partition();
-        if (offset > partition.startOffset()) {
-            tables.put(TopicTables.PARTITIONS, key, partition.withStart(Math.min(offset, partition.endOffset())));
-            segmentsFrom(0).takeWhile(segment -> segment.endOffset() <= offset).forEach(this::remove);
+        long start = Math.clamp(offset, partition.startOffset(), partition.endOffset());
+        if (start > partition.startOffset()) {
+            tables.put(TopicTables.PARTITIONS, key, partition.withStart(start));
+            state.extensions().forEach(extension -> extension.onTrimmed(state, this));
+        }
+        List<Segment> obsolete = segmentsFrom(0)
+                .takeWhile(segment -> segment.endOffset() <= start)
+                .limit(DELETIONS_MAX)
+                .toList();
+        obsolete.forEach(this::remove);
+        if (obsolete.size() == DELETIONS_MAX) {
+            state.reviews().resume(key);
         }
     }
 
     /** Deletes a segment with its file. */
     public void remove(Segment segment) {
-        tables.remove(Segment.TABLE, key.then(segment.baseOffset()));
+        state.delete(key.then(segment.baseOffset()), segment);
         tables.put(TopicTables.PARTITIONS, key, partition().plusBytes(-segment.length()));
-        state.changeTotals(totals -> totals.plusDiskBytes(-segment.length()));
-    }
-
-    void delete() {
-        long bytes = partition().bytes();
-        tables.rows(Segment.TABLE, key).forEach(row -> tables.remove(Segment.TABLE, row.key()));
-        if (tables.remove(TopicTables.PARTITIONS, key)) {
-            state.changeTotals(totals -> totals.plusDiskBytes(-bytes));
-        }
     }
 
     private void save(Segment segment) {

@@ -5,8 +5,17 @@ import io.meridian.engine.topic.model.Topic;
 
 /** A feature that builds on topics and keeps its own rows. Implementations are listed in {@code TopicOperations}. */
 public interface TopicExtension {
-    /** Removes what the feature knows of a topic. */
+    /** Removes what the feature knows of a topic. Work that is not bounded must be left to {@link #maintain}. */
     default void onDeleted(TopicState state, Topic topic) {}
+
+    /** Follows a rise of a partition's start offset, which may have passed an open transaction. */
+    default void onTrimmed(TopicState state, PartitionLog log) {}
+
+    /**
+     * Examines a partition after its retention has been applied; see {@link Reviews}. A review cancels all earlier calls
+     * of {@link PartitionLog#reviewBy}, so repeat those that are still needed.
+     */
+    default void onReviewed(TopicState state, PartitionLog log) {}
 
     /** Does a bounded amount of the work that is due, and calls {@link TopicState#maintainBy} for the rest. */
     default void maintain(TopicState state) {}

@@ -98,6 +98,10 @@ public final class TopicState {
         return new Producers(this);
     }
 
+    public Reviews reviews() {
+        return new Reviews(this);
+    }
+
     public List<TopicExtension> extensions() {
         return extensions;
     }
@@ -123,16 +127,24 @@ public final class TopicState {
 
     /** Makes the leader run the maintenance at this time, or earlier. */
     public void maintainBy(long millis) {
-        if (millis < tables.find(TopicSummary.MAINTENANCE, Key.ROOT).orElse(Long.MAX_VALUE)) {
-            tables.put(TopicSummary.MAINTENANCE, Key.ROOT, millis);
+        // A time in the past would look like a jump of the clock.
+        if (Math.max(millis, nowMillis())
+                < tables.find(TopicSummary.MAINTENANCE, Key.ROOT).orElse(Long.MAX_VALUE)) {
+            tables.put(TopicSummary.MAINTENANCE, Key.ROOT, Math.max(millis, nowMillis()));
         }
     }
 
     /** Adds a batch to a segment's file, and returns the longer segment, which the caller must store. */
     public Segment write(Segment segment, BatchHeader header, Bytes records) {
         effects.add(() -> keys.append(segment, header, records));
-        changeTotals(totals -> totals.plusDiskBytes(header.totalBytes()));
+        changeTotals(totals -> totals.plusSegments(segment.length() == 0 ? 1 : 0, header.totalBytes()));
         return segment.with(header);
+    }
+
+    /** Deletes the row of a segment that has had a {@link #write}, and with it the file. */
+    public void delete(Key key, Segment segment) {
+        tables.remove(Segment.TABLE, key);
+        changeTotals(totals -> totals.plusSegments(-1, -segment.length()));
     }
 
     /** Wakes the consumers that wait for a topic. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.Partition;
@@ -24,6 +25,15 @@ final class TopicTables {
 
     /** An index of the producers: their period, and then their key. */
     static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
+
+    /** When each partition is reviewed next, by topic number and partition. */
+    static final Table<Long> REVIEWS = Table.of(140, Long.class);
+
+    /** An index of the reviews: their time, and then their key. */
+    static final Table<Boolean> REVIEWS_BY_TIME = Table.of(141, Boolean.class);
+
+    /** By a prefix of the keys of partitions that must all be reviewed: the key at which to continue. */
+    static final Table<Bytes> SWEEPS = Table.of(142, Bytes.class);
 
     private TopicTables() {}
 }

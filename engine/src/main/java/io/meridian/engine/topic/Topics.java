@@ -3,6 +3,7 @@ package io.meridian.engine.topic;
 
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicError;
@@ -28,16 +29,11 @@ public final class Topics {
     }
 
     public Optional<Topic> find(Topic.Ref ref) {
-        return ref.id().equals(Topic.Id.NONE)
-                ? find(ref.name())
-                : find(ref.id().number()).filter(topic -> topic.id().equals(ref.id()));
+        return ref.hasId() ? find(ref.id().number()).filter(topic -> topic.id().equals(ref.id())) : find(ref.name());
     }
 
     public Topic require(Topic.Ref ref) {
-        return find(ref)
-                .orElseThrow(() -> ref.id().equals(Topic.Id.NONE)
-                        ? TopicError.UNKNOWN_TOPIC_OR_PARTITION.because("topic " + ref.name() + " does not exist")
-                        : TopicError.UNKNOWN_TOPIC_ID.because("no topic has this id"));
+        return find(ref).orElseThrow(ref::unknown);
     }
 
     /** All topics, by name. The quota of partitions bounds their number. */
@@ -45,10 +41,10 @@ public final class Topics {
         return tables.rows(TopicTables.TOPICS, Key.ROOT).map(Tables.Row::value);
     }
 
-    public Topic create(String name, int partitions, TopicConfig config) {
+    /** Throws whatever {@link #create} would. */
+    public void checkCreate(String name, int partitions) {
         if (!Topic.isValidName(name)) {
-            throw TopicError.INVALID_TOPIC_EXCEPTION.because(
-                    "a topic's name has 1 to " + Topic.NAME_LENGTH_MAX + " letters, digits, '.', '_' and '-'");
+            throw Topic.invalidName();
         }
         if (find(name).isPresent()) {
             throw TopicError.TOPIC_ALREADY_EXISTS.because("topic " + name + " already exists");
@@ -56,7 +52,12 @@ public final class Topics {
         if (partitions < 1) {
             throw TopicError.INVALID_PARTITIONS.because("a topic needs at least one partition");
         }
-        admit(1, partitions);
+        requireRoom(partitions);
+    }
+
+    public Topic create(String name, int partitions, TopicConfig config) {
+        checkCreate(name, partitions);
+        state.changeTotals(totals -> totals.plusTopics(1, partitions));
         long number = state.nextNumber();
         Topic topic =
                 new Topic(name, new Topic.Id(state.nonceOf(number), number), partitions, config, state.nowMillis());
@@ -64,40 +65,58 @@ public final class Topics {
         return save(topic);
     }
 
-    public Topic grow(Topic topic, int partitions) {
+    /** Throws whatever {@link #grow} would. */
+    public void checkGrow(Topic topic, int partitions) {
         if (partitions <= topic.partitions()) {
             throw TopicError.INVALID_PARTITIONS.because(
                     "topic " + topic.name() + " already has " + topic.partitions() + " partitions");
         }
-        admit(0, partitions - topic.partitions());
+        requireRoom(partitions - topic.partitions());
+    }
+
+    public Topic grow(Topic topic, int partitions) {
+        checkGrow(topic, partitions);
+        state.changeTotals(totals -> totals.plusTopics(0, partitions - topic.partitions()));
         return save(topic.withPartitions(partitions));
     }
 
     public Topic configure(Topic topic, TopicConfig config) {
-        state.maintainBy(state.nowMillis());
+        state.reviews().addAll(Key.of(topic.number()));
         return save(topic.withConfig(config));
     }
 
-    /** Deletes a topic with its records. The rows of its producers are left to expire. */
+    /**
+     * Deletes a topic, whose name and partitions are free at once. The maintenance then has each partition
+     * {@linkplain #purge purged}, and the rows of its producers are left to expire.
+     */
     public void delete(Topic topic) {
         state.extensions().forEach(extension -> extension.onDeleted(state, topic));
-        for (int partition = 0; partition < topic.partitions(); partition++) {
-            state.log(topic, partition).delete();
-        }
         tables.remove(TopicTables.TOPICS, Key.of(topic.name()));
         tables.remove(TopicTables.NAMES, Key.of(topic.number()));
         state.changeTotals(totals -> totals.plusTopics(-1, -topic.partitions()));
+        state.reviews().addAll(Key.of(topic.number()));
         state.notifyChange(topic);
     }
 
-    private void admit(int topics, int partitions) {
+    /** Deletes some segments of a partition of a deleted topic, and after the last one its row. */
+    public void purge(Key partition) {
+        tables.rows(Segment.TABLE, partition)
+                .limit(PartitionLog.DELETIONS_MAX)
+                .forEach(row -> state.delete(row.key(), row.value()));
+        if (tables.first(Segment.TABLE, partition).isPresent()) {
+            state.reviews().resume(partition);
+        } else {
+            tables.remove(TopicTables.PARTITIONS, partition);
+        }
+    }
+
+    private void requireRoom(int partitions) {
         state.requireMemory();
         int existing = state.totals().partitions();
         if ((long) existing + partitions > state.limits().partitions()) {
             throw TopicError.POLICY_VIOLATION.because("the database may have "
                     + state.limits().partitions() + " partitions, and already has " + existing);
         }
-        state.changeTotals(totals -> totals.plusTopics(topics, partitions));
     }
 
     private Topic save(Topic topic) {

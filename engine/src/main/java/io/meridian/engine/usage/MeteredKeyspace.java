@@ -7,6 +7,9 @@ import java.util.List;
 
 /** A database's hidden keys, with the usage and the quota of the queue that is stored in them. */
 public interface MeteredKeyspace extends SegmentKeyspace {
+    /** The part of {@link #memoryBytes} that does not belong to topics. */
+    long queueBytes();
+
     QueueUsage usage();
 
     /** Only a mutation may call this. */

@@ -2,13 +2,29 @@
 package io.meridian.engine.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Errors;
+import io.meridian.engine.Reply;
+import io.meridian.engine.eviction.EvictionPolicy;
+import io.meridian.engine.family.dump.MoveCommands;
+import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.family.queue.QueueCommands;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.keyspace.GroupTopics;
+import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.placement.Layout;
+import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.admin.Maintain;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +108,76 @@ class GroupTopicsTest {
         assertThat(installed.topics().segmentsVersion())
                 .isGreaterThan(state.topics().segmentsVersion());
         assertThat(installed.topics().segments(0)).isEqualTo(segments);
+    }
+
+    @Test
+    void redisCommandsEvictionAndTheQueueDoNotSeeTheirRows() {
+        topics.redis.run("DBSIZE").is(0);
+        topics.redis.run("FLUSHALL").is(Reply.OK);
+        assertThat(state.victims(0, EvictionPolicy.ALLKEYS_RANDOM, Long.MAX_VALUE / 2, 100, 1)
+                        .count())
+                .isZero();
+        assertThat(state.topics().segments(0)).isEqualTo(segments);
+
+        KeyspaceView view = state.view(0, 0, 0, 0);
+        assertThat(view.alarms().of(0)).isEqualTo(Alarms.NEVER);
+        assertThat(view.usageOf(0, 0, 0).keys()).isZero();
+        assertThat(new ReadOverview().run(QueueCommands.stateOf(view)).memoryBytes())
+                .isZero();
+        assertThat(state.changeRestored(0, QueueCommands::pauseRestored)).isFalse();
+        view.forEachQueue((_, database) -> fail("reports a queue in database " + database));
+    }
+
+    @Test
+    void bothGroupsOfAMoveNameTheSegmentsButOnlyTheMainOneMaintainsThem() {
+        TestTopics target = new TestTopics();
+        GroupTopics arriving = target.redis.state().topics();
+        Layout from = Layout.first("us/0");
+        Layout to = from.moved(Bytes.EMPTY, "eu/0");
+        long dueMillis = state.topics().maintenance().of(0);
+        long sourceRevision = adopt(topics, "us/0", from);
+        long revision = send(target, MoveCommands.line(Step.EXPECT, "eu/0", adopt(target, "eu/0", from), from))
+                .revision();
+        OutboundKeys outbound = state.beginOutboundKeys(0, from, to, "eu/0");
+        long version = arriving.segmentsVersion();
+        while (!outbound.isScanComplete()) {
+            revision = receive(target, revision, outbound.takeNext());
+        }
+        assertThat(arriving.segmentsVersion()).isGreaterThan(version);
+
+        var _ = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, to));
+        for (TestTopics group : List.of(topics, target)) {
+            assertThat(group.redis.state().topics().segments(0)).isEqualTo(segments);
+            assertThat(group.redis.state().topics().maintenance().of(0)).isEqualTo(Alarms.NEVER);
+            assertThatThrownBy(() -> group.run(new Maintain())).hasMessage(Errors.KEYS_MOVING.line());
+        }
+
+        revision = receive(target, revision, outbound.takeAuxiliaryState(0));
+        var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, to));
+        outbound.close();
+        version = state.topics().segmentsVersion();
+        var _ = adopt(topics, "us/0", to);
+        assertThat(arriving.maintenance().of(0)).isEqualTo(dueMillis);
+        assertThat(state.topics().segments()).isEmpty();
+        assertThat(state.topics().segmentsVersion()).isGreaterThan(version);
+    }
+
+    private static long adopt(TestTopics group, String name, Layout layout) {
+        KeyOwnership now = send(group, MoveCommands.line(Step.ADOPT, name, 0, layout));
+        while (now.stage() != KeyOwnership.Stage.SETTLED) {
+            now = send(group, MoveCommands.line(Step.SWEEP, name, now.revision(), layout));
+        }
+        return now.revision();
+    }
+
+    private static long receive(TestTopics group, long revision, OutboundKeys.Batch batch) {
+        ByteWriter out = new ByteWriter(256);
+        batch.writeTo(out);
+        return send(group, MoveCommands.line(revision, out.toBytes(), true)).revision();
+    }
+
+    private static KeyOwnership send(TestTopics group, Args line) {
+        return KeyOwnership.decoded(((Reply.Bulk) group.redis.reply(line.bytesFrom(0))).bytes());
     }
 
     @ParameterizedTest

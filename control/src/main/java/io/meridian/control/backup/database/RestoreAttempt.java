@@ -176,7 +176,7 @@ final class RestoreAttempt {
     private long countUnfinishedMessages() {
         long[] queueBytes = {0};
         main.readCounters(database, keys -> {
-            queueBytes[0] = keys.hiddenBytes();
+            queueBytes[0] = keys.hiddenBytes() - keys.topics().memoryBytes(database);
             return Reply.OK;
         });
         if (queueBytes[0] == 0) {

@@ -143,7 +143,7 @@ public final class QueueClientCommands {
         add(fields, "delivered-today", today.delivered());
         add(fields, "failed-today", today.failed());
         add(fields, "canceled-today", today.canceled());
-        add(fields, "memory-bytes", keys.hiddenKeys().memoryBytes());
+        add(fields, "memory-bytes", keys.hiddenKeys().queueBytes());
         return new Reply.Pairs(fields);
     }
 

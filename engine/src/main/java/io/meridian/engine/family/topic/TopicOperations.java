@@ -10,12 +10,15 @@ import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicExtension;
 import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.admin.AdminOperations;
+import io.meridian.engine.topic.admin.Maintain;
+import io.meridian.engine.topic.admin.TopicSettings;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
-    static final List<TopicExtension> EXTENSIONS = List.of();
+    static final List<TopicExtension> EXTENSIONS = List.of(TopicSettings.EXTENSION);
 
     static final RecordTypes TYPES = new RecordTypes(
             "topic operation",
@@ -24,7 +27,8 @@ public final class TopicOperations {
                     List.of(Append.class, ReadPartitions.class),
 
                     // Administration and retention.
-                    List.of(ReadTopics.class, EnsureTopic.class)));
+                    List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),
+                    operationsIn(AdminOperations.class)));
 
     private TopicOperations() {}
 

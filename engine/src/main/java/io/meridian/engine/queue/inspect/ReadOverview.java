@@ -22,6 +22,6 @@ public record ReadOverview() implements QueueOperation.Read<ReadOverview.Overvie
         return new Overview(
                 queue.totals().current(),
                 usage.days().mapToObj(day -> new Day(day, usage.on(day))).toList(),
-                queue.tables().memoryBytes());
+                queue.memoryBytes());
     }
 }

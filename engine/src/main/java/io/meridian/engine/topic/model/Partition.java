@@ -10,29 +10,30 @@ import java.util.stream.Stream;
  *
  * @param endOffset the offset of the next record, which is also the high watermark
  * @param bytes the total length of its segments
+ * @param appendMillis when its last batch was stored
  * @param epochs the leader epochs in which it has received records, oldest first
  */
-public record Partition(long startOffset, long endOffset, long bytes, List<EpochStart> epochs) {
-    public static final Partition EMPTY = new Partition(0, 0, 0, List.of());
+public record Partition(long startOffset, long endOffset, long bytes, long appendMillis, List<EpochStart> epochs) {
+    public static final Partition EMPTY = new Partition(0, 0, 0, 0, List.of());
 
     /** The offset of the first record of a leader epoch. */
     public record EpochStart(int epoch, long offset) {}
 
     /** This partition with one more batch. */
-    public Partition with(BatchHeader batch, int epoch) {
+    public Partition with(BatchHeader batch, int epoch, long nowMillis) {
         boolean isKnown = !epochs.isEmpty() && epochs.getLast().epoch == epoch;
         List<EpochStart> all = isKnown
                 ? epochs
                 : Stream.concat(epochs.stream(), Stream.of(new EpochStart(epoch, endOffset)))
                         .toList();
-        return new Partition(startOffset, batch.endOffset(), bytes + batch.totalBytes(), all);
+        return new Partition(startOffset, batch.endOffset(), bytes + batch.totalBytes(), nowMillis, all);
     }
 
     public Partition withStart(long offset) {
-        return new Partition(offset, endOffset, bytes, epochs);
+        return new Partition(offset, endOffset, bytes, appendMillis, epochs);
     }
 
     public Partition plusBytes(long more) {
-        return new Partition(startOffset, endOffset, bytes + more, epochs);
+        return new Partition(startOffset, endOffset, bytes + more, appendMillis, epochs);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic.model;
 
+import io.meridian.engine.CommandException;
 import io.meridian.engine.ordered.Key;
 
 /** A topic, whose partitions are numbered from 0. */
@@ -25,6 +26,17 @@ public record Topic(String name, Id id, int partitions, TopicConfig config, long
 
         public static Ref of(Id id) {
             return new Ref("", id);
+        }
+
+        public boolean hasId() {
+            return !id.equals(Id.NONE);
+        }
+
+        /** The error for a topic that does not exist. */
+        public CommandException unknown() {
+            return hasId()
+                    ? TopicError.UNKNOWN_TOPIC_ID.because("no topic has this id")
+                    : TopicError.UNKNOWN_TOPIC_OR_PARTITION.because("topic " + name + " does not exist");
         }
     }
 
@@ -51,6 +63,12 @@ public record Topic(String name, Id id, int partitions, TopicConfig config, long
                 && !name.equals(".")
                 && !name.equals("..")
                 && name.chars().allMatch(Topic::isNameCharacter);
+    }
+
+    /** The error for a name that is not valid. It does not quote the name, which may be of any length. */
+    public static CommandException invalidName() {
+        return TopicError.INVALID_TOPIC_EXCEPTION.because(
+                "a topic's name has 1 to " + NAME_LENGTH_MAX + " letters, digits, '.', '_' and '-'");
     }
 
     private static boolean isNameCharacter(int each) {

@@ -36,6 +36,11 @@ public record TopicConfig(
             (1 << 20) + 12,
             new Timestamps(false, Long.MAX_VALUE, HOUR_MILLIS));
 
+    /** Whether {@code retention.bytes} lets a segment go if this much of its partition remains. */
+    public boolean isEnoughToRetain(long remainingBytes) {
+        return deletes && retentionBytes != UNLIMITED && remainingBytes >= retentionBytes;
+    }
+
     /** When a topic is compacted, and for how long it then keeps tombstones ({@code delete.retention.ms}). */
     public record Compaction(long tombstoneMillis, long lagMillisMin, long lagMillisMax, int dirtyPercentMin) {}
 

@@ -9,27 +9,29 @@ package io.meridian.engine.topic.model;
  * @param lastNumber the last number that a topic, a segment or a producer has got
  * @param producers the rows of idempotent producers, of which each has one per partition
  */
-public record TopicTotals(int epoch, long lastNumber, int topics, int partitions, int producers, long diskBytes) {
-    public static final TopicTotals NONE = new TopicTotals(0, 0, 0, 0, 0, 0);
+public record TopicTotals(
+        int epoch, long lastNumber, int topics, int partitions, int producers, int segments, long diskBytes) {
+    public static final TopicTotals NONE = new TopicTotals(0, 0, 0, 0, 0, 0, 0);
 
     public TopicTotals withEpoch(int higher) {
-        return new TopicTotals(higher, lastNumber, topics, partitions, producers, diskBytes);
+        return new TopicTotals(higher, lastNumber, topics, partitions, producers, segments, diskBytes);
     }
 
     public TopicTotals withNextNumber() {
-        return new TopicTotals(epoch, lastNumber + 1, topics, partitions, producers, diskBytes);
+        return new TopicTotals(epoch, lastNumber + 1, topics, partitions, producers, segments, diskBytes);
     }
 
     public TopicTotals plusTopics(int moreTopics, int morePartitions) {
         return new TopicTotals(
-                epoch, lastNumber, topics + moreTopics, partitions + morePartitions, producers, diskBytes);
+                epoch, lastNumber, topics + moreTopics, partitions + morePartitions, producers, segments, diskBytes);
     }
 
     public TopicTotals plusProducers(int more) {
-        return new TopicTotals(epoch, lastNumber, topics, partitions, producers + more, diskBytes);
+        return new TopicTotals(epoch, lastNumber, topics, partitions, producers + more, segments, diskBytes);
     }
 
-    public TopicTotals plusDiskBytes(long more) {
-        return new TopicTotals(epoch, lastNumber, topics, partitions, producers, diskBytes + more);
+    public TopicTotals plusSegments(int more, long moreBytes) {
+        return new TopicTotals(
+                epoch, lastNumber, topics, partitions, producers, segments + more, diskBytes + moreBytes);
     }
 }

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import java.util.Optional;
+
+/**
+ * The schedule by which the maintenance visits partitions, so that its work follows their activity and not their
+ * number.
+ *
+ * <p>A partition is reviewed when it has started a segment, when its oldest segment is due for deletion, and when its
+ * topic has been configured or deleted.
+ */
+public final class Reviews {
+    /** Reviews fall on whole seconds, so that they share log entries however short a retention is. */
+    private static final long TICK_MILLIS = 1_000;
+
+    private final TopicState state;
+    private final Tables tables;
+
+    Reviews(TopicState state) {
+        this.state = state;
+        this.tables = state.tables();
+    }
+
+    /** Has a partition reviewed at the first tick from this time on, unless a review is due earlier. */
+    void add(Key partition, long millis) {
+        if (millis < Long.MAX_VALUE - TICK_MILLIS) {
+            schedule(partition, Math.ceilDiv(Math.max(millis, state.nowMillis() + 1), TICK_MILLIS) * TICK_MILLIS);
+        }
+    }
+
+    /** Has a partition reviewed at once, to continue work that was too much for one step. */
+    void resume(Key partition) {
+        schedule(partition, state.nowMillis());
+    }
+
+    private void schedule(Key partition, long millis) {
+        if (millis < tables.find(TopicTables.REVIEWS, partition).orElse(Long.MAX_VALUE)) {
+            cancel(partition);
+            tables.put(TopicTables.REVIEWS, partition, millis);
+            tables.put(TopicTables.REVIEWS_BY_TIME, Key.of(millis).then(partition), true);
+            state.maintainBy(millis);
+        }
+    }
+
+    private void cancel(Key partition) {
+        tables.find(TopicTables.REVIEWS, partition).ifPresent(millis -> {
+            tables.remove(TopicTables.REVIEWS, partition);
+            tables.remove(TopicTables.REVIEWS_BY_TIME, Key.of(millis).then(partition));
+        });
+    }
+
+    /** Has all partitions reviewed that have had records, and whose keys start with a prefix. */
+    public void addAll(Key prefix) {
+        firstPartition(prefix, prefix).ifPresent(first -> {
+            tables.put(TopicTables.SWEEPS, prefix, first.bytes());
+            state.maintainBy(state.nowMillis());
+        });
+    }
+
+    /** Removes the next due partition from the schedule, and returns its key. */
+    public Optional<Key> takeDue() {
+        Optional<Key> due = earliest()
+                .filter(timed -> timed.firstNumber() <= state.nowMillis())
+                .map(Key::afterNumber)
+                .or(() -> tables.first(TopicTables.SWEEPS, Key.ROOT).map(this::advance));
+        due.ifPresent(this::cancel);
+        return due;
+    }
+
+    /** The returned partition may belong to a deleted topic, and may already have been removed. */
+    private Key advance(Tables.Row<Bytes> sweep) {
+        Key partition = Key.ofBytes(sweep.value());
+        firstPartition(partition.next(), sweep.key())
+                .ifPresentOrElse(
+                        next -> tables.put(TopicTables.SWEEPS, sweep.key(), next.bytes()),
+                        () -> tables.remove(TopicTables.SWEEPS, sweep.key()));
+        return partition;
+    }
+
+    private Optional<Key> firstPartition(Key from, Key prefix) {
+        return tables.ascending(TopicTables.PARTITIONS, from, prefix.end())
+                .findFirst()
+                .map(Tables.Row::key);
+    }
+
+    /** When the next review is due; {@link Long#MAX_VALUE} if none is. */
+    public long nextMillis() {
+        return tables.first(TopicTables.SWEEPS, Key.ROOT).isPresent()
+                ? state.nowMillis()
+                : earliest().map(Key::firstNumber).orElse(Long.MAX_VALUE);
+    }
+
+    private Optional<Key> earliest() {
+        return tables.first(TopicTables.REVIEWS_BY_TIME, Key.ROOT).map(Tables.Row::key);
+    }
+}
