@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka;
 
+import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.cluster.ClusterApis;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +17,8 @@ public final class KafkaApis {
         // Producing and fetching.
 
         // The cluster and the administration of topics.
+        apis.addAll(ClusterApis.of(node));
+        apis.addAll(AdminApis.of(node));
 
         // Consumer groups.
 

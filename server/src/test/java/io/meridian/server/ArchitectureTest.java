@@ -53,7 +53,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.queue
-            engine.topic engine.family.topic engine.family
+            engine.topic engine.topic.admin engine.family.topic engine.family
 
             metadata
 
@@ -75,7 +75,7 @@ final class ArchitectureTest {
 
             rest.message rest.signature rest.parse rest.transport rest.events rest
 
-            control.common control.operation control.doctor control.records control.catalog control.usage
+            control.common control.alarm control.operation control.doctor control.records control.catalog control.usage
             control.identity control.controller control.migration
             control.move control.placement control.replay control.backup control.backup.database
 
@@ -86,7 +86,7 @@ final class ArchitectureTest {
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 
-            kafka.api kafka.session
+            kafka.api kafka.admin kafka.cluster kafka.maintenance kafka.session
             kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan

@@ -12,8 +12,8 @@ public interface TopicExtension {
     default void onTrimmed(TopicState state, PartitionLog log) {}
 
     /**
-     * Examines a partition after its retention has been applied; see {@link Reviews}. A review cancels all earlier calls
-     * of {@link PartitionLog#reviewBy}, so repeat those that are still needed.
+     * Examines a partition after its retention has been applied; see {@link Reviews}. A review cancels all earlier
+     * calls of {@link PartitionLog#reviewBy}, so repeat those that are still needed.
      */
     default void onReviewed(TopicState state, PartitionLog log) {}
 

@@ -7,6 +7,7 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -14,10 +15,12 @@ import java.util.function.Supplier;
  *
  * @param topology the newest one that the node knows
  * @param addresses where Kafka clients reach the nodes that have an address configured
+ * @param isConnected whether this node has a connection to another one
  */
 public record KafkaNode(
         Router router,
         Supplier<Topology> topology,
         Map<NodeId, HostPort> addresses,
+        Predicate<NodeId> isConnected,
         SegmentReader segments,
         TopicPolicies policies) {}

@@ -4,6 +4,7 @@ package io.meridian.server.node;
 import io.meridian.kafka.KafkaApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.maintenance.Maintenance;
 import io.meridian.kafka.wire.KafkaLimits;
 import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.Topology;
@@ -29,6 +30,7 @@ public final class KafkaParts implements AutoCloseable {
 
     private final KafkaNode node;
     private final List<KafkaApi> apis;
+    private final Maintenance maintenance;
     private volatile Optional<KafkaServer> server = Optional.empty();
 
     KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router) {
@@ -36,9 +38,15 @@ public final class KafkaParts implements AutoCloseable {
                 router,
                 topology,
                 config.kafka().addresses(),
+                peer -> store.isConnected(peer.name()),
                 store.segments(),
                 config.kafka().policies());
         this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node) : List.of();
+        this.maintenance = new Maintenance(router, node.policies());
+    }
+
+    void tick() {
+        maintenance.tick();
     }
 
     /** Opens the Kafka port. */
@@ -73,6 +81,7 @@ public final class KafkaParts implements AutoCloseable {
 
     @Override
     public void close() {
+        maintenance.close();
         server.ifPresent(KafkaServer::close);
     }
 }

@@ -225,6 +225,7 @@ public final class Serving implements AutoCloseable {
         router.tick();
         usage.tick();
         queue.deliveries().tick();
+        kafka.tick();
         catalog.tick();
         placement.controller().tick();
         mover.tick();
@@ -329,6 +330,7 @@ public final class Serving implements AutoCloseable {
         replicas.follow(topology);
         router.followReplicas();
         queue.deliveries().tick();
+        kafka.tick();
         catalog.tick();
         mover.tick();
     }

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.admin;
+
+import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.KafkaNode;
+import java.util.List;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The requests with which clients administer topics. */
+public final class AdminApis {
+    private AdminApis() {}
+
+    public static List<KafkaApi> of(KafkaNode node) {
+        TopicRequests topics = new TopicRequests(node);
+        ConfigRequests configs = new ConfigRequests(node);
+        return List.of(
+                KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::createTopics),
+                KafkaApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, topics::deleteTopics),
+                KafkaApi.of(
+                        ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequestData.class, topics::createPartitions),
+                KafkaApi.of(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequestData.class, topics::deleteRecords),
+                KafkaApi.of(ApiKeys.DESCRIBE_LOG_DIRS, 1, 4, DescribeLogDirsRequestData.class, topics::describeLogDirs),
+                KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, configs::describe),
+                KafkaApi.of(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequestData.class, configs::alter),
+                KafkaApi.of(
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        0,
+                        1,
+                        IncrementalAlterConfigsRequestData.class,
+                        configs::alterIncrementally));
+    }
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Has the leader of each group propose its databases' time-driven work, such as retention.
+ *
+ * <p>Start reading at {@link io.meridian.kafka.maintenance.Maintenance}.
+ */
+@NullMarked
+package io.meridian.kafka.maintenance;
+
+import org.jspecify.annotations.NullMarked;
