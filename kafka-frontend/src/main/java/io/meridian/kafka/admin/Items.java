@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the items of one request, such as its topics, each of which succeeds or fails on its own. */
 final class Items {
     /** Kafka's controller has the same limit. */
-    static final int MAX = 10_000;
+    private static final int MAX = 10_000;
 
     /** How many writes are in flight together, so that they share round trips and log entries. */
     private static final int WINDOW = 64;

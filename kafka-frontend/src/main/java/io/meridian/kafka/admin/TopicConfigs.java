@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Kafka's topic configs: their defaults and valid values, and what those with an effect mean for the engine. */
 public final class TopicConfigs {
     /** Only the lists of throttled replicas, which have no effect, can be longer in Kafka. */
-    static final int VALUE_LENGTH_MAX = 256;
+    private static final int VALUE_LENGTH_MAX = 256;
 
     private static final TopicConfig DEFAULT = TopicConfig.DEFAULT;
     private static final long NO_LIMIT = Long.MAX_VALUE;

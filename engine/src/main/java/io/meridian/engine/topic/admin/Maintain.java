@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * and has all partitions reviewed, because the wrong clock may have postponed them.
  */
 public record Maintain() implements TopicOperation.Removal<Integer> {
-    /** The reviews and deleted segments of one run, which take a few milliseconds. */
+    /** The reviews and deleted segments of one run. Changing any of these constants needs a feature level. */
     private static final int STEPS_MAX = 256;
 
     /** A run is this late only if the clock has jumped, or if the group has had no leader. */
