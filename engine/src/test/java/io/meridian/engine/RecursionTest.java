@@ -65,6 +65,7 @@ class RecursionTest {
             entry("TextPattern", PATTERN),
             entry("RetryDelay", "RetryDelay.DEPTH_MAX"),
             entry("Executor", TRANSACTION),
+            entry("LostCancels", TRANSACTION),
             entry("ReadExecution", TRANSACTION),
             entry("Transaction", TRANSACTION),
             entry("LuaReplies", REPLY),
