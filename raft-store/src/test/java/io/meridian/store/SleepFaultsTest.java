@@ -7,9 +7,15 @@ import static io.meridian.store.SleepingCluster.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.topic.TopicCommands;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.proto.Epoch;
 import io.meridian.proto.TermEnd;
 import java.io.IOException;
@@ -27,6 +33,32 @@ import org.junit.jupiter.api.io.TempDir;
 final class SleepFaultsTest {
     @TempDir
     Path directory;
+
+    @Test
+    @Tag("long")
+    void aSleeperWithSegmentsGetsItsLostFileFromAPeerThatIsAwake() throws Exception {
+        Bytes records = new BatchBuilder(1).add(null, Bytes.of("v"), List.of()).build();
+        List<Args> lines = List.of(
+                TopicCommands.lineOf(new EnsureTopic("t", 1), TopicLimits.DEFAULT),
+                TopicCommands.lineOf(
+                        new Append(List.of(new Append.Batch("t", 0, records, true, 1))), TopicLimits.DEFAULT));
+        try (SleepingCluster cluster = new SleepingCluster(directory, List.of("a"), List.of("far"), Long.MAX_VALUE)) {
+            var _ = TestClient.untilApplied(cluster.nodes::leader, new TestClient().batch(lines));
+            cluster.fill(0, 0, 100);
+            cluster.awaitCaughtUp();
+            cluster.sleep("far", 0);
+            assertThat(cluster.nodes
+                            .replica("far")
+                            .tryCompute(0, keys -> keys.topics().segments(0).size()))
+                    .contains(1);
+            SleepingCluster.damage(cluster.fileOf("far", 0));
+
+            assertThat(cluster.nodes.replica("far").sleep().repair().checkAll()).isEmpty();
+
+            assertThat(cluster.nodes.running("far").store().sleep().repairs()).isPositive();
+            assertThat(cluster.isAsleep("far", 0)).isTrue();
+        }
+    }
 
     @Test
     void aDamagedOrMissingFileIsReplacedWithAPeersCopy() throws Exception {
