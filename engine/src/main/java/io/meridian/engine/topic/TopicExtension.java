@@ -19,4 +19,7 @@ public interface TopicExtension {
 
     /** Does a bounded amount of the work that is due, and calls {@link TopicState#maintainBy} for the rest. */
     default void maintain(TopicState state) {}
+
+    /** Like {@link #maintain}, for deletions by age. These are suspended for a while after the clock has jumped. */
+    default void expire(TopicState state) {}
 }

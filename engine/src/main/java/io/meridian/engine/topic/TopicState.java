@@ -152,6 +152,16 @@ public final class TopicState {
         effects.add(() -> keys.topicChanged(topic.number()));
     }
 
+    /** Whether the database has reached its memory limit. Only a write can tell. */
+    public boolean isFull() {
+        return keys.isFull();
+    }
+
+    /** Whether the database is so far over that limit that even existing clients must not add rows. */
+    public boolean isOverdrawn() {
+        return keys.isOverdrawn();
+    }
+
     /** Refuses new rows in a full database. */
     public void requireMemory() {
         if (keys.isFull()) {

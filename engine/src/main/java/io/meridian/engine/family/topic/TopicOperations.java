@@ -13,12 +13,16 @@ import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.group.CoordinatorOperations;
+import io.meridian.engine.topic.group.GroupCleanup;
+import io.meridian.engine.topic.group.ReadGroups;
+import io.meridian.engine.topic.group.ReadOffsets;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
-    static final List<TopicExtension> EXTENSIONS = List.of(TopicSettings.EXTENSION);
+    static final List<TopicExtension> EXTENSIONS = List.of(TopicSettings.EXTENSION, new GroupCleanup());
 
     static final RecordTypes TYPES = new RecordTypes(
             "topic operation",
@@ -28,7 +32,11 @@ public final class TopicOperations {
 
                     // Administration and retention.
                     List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),
-                    operationsIn(AdminOperations.class)));
+                    operationsIn(AdminOperations.class),
+
+                    // Consumer groups.
+                    List.of(ReadOffsets.class, ReadGroups.class),
+                    operationsIn(CoordinatorOperations.class)));
 
     private TopicOperations() {}
 

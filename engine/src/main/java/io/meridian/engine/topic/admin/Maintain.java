@@ -45,6 +45,7 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
             state.maintainBy(graceEndMillis);
         } else {
             state.producers().expire();
+            state.extensions().forEach(extension -> extension.expire(state));
         }
         state.extensions().forEach(extension -> extension.maintain(state));
         state.maintainBy(state.reviews().nextMillis());

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic.group;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
+import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.model.TopicError;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Creates, changes and deletes the consumer groups of a database. Changing a limit needs a feature level. */
+final class ConsumerGroups {
+    static final int GROUPS_MAX = 10_000;
+
+    /** No member joins above this total size of the records. Existing members may use as much again. */
+    static final long RECORD_BYTES_MAX = 16 << 20;
+
+    private final TopicState state;
+    private final Tables tables;
+
+    ConsumerGroups(TopicState state) {
+        this.state = state;
+        this.tables = state.tables();
+    }
+
+    GroupTotals totals() {
+        return tables.find(GroupTables.TOTALS, Key.ROOT).orElse(GroupTotals.NONE);
+    }
+
+    void changeTotals(UnaryOperator<GroupTotals> change) {
+        tables.put(GroupTables.TOTALS, Key.ROOT, change.apply(totals()));
+    }
+
+    /** Makes the coordinator reload, after a change that it has not made itself. */
+    void fenceCoordinator() {
+        changeTotals(totals -> totals.withFence(GroupTotals.NO_FENCE));
+    }
+
+    Optional<ConsumerGroup> find(String name) {
+        return tables.find(GroupTables.GROUPS, Key.of(name));
+    }
+
+    /** The groups from a name on, in order. */
+    Stream<Tables.Row<ConsumerGroup>> from(String name) {
+        return tables.ascending(GroupTables.GROUPS, Key.of(name), Key.ROOT.end());
+    }
+
+    /** Checks that there is room for another member, and creates its group if necessary. */
+    void admit(String name) {
+        boolean isNew = find(name).isEmpty();
+        if (isNew ? state.isFull() : state.isOverdrawn()) {
+            throw TopicError.POLICY_VIOLATION.because("the database's memory is full");
+        }
+        if (isNew && totals().groups() >= GROUPS_MAX) {
+            throw TopicError.POLICY_VIOLATION.because(
+                    "the database already has " + GROUPS_MAX + " consumer groups; delete unused ones");
+        }
+        requireRecordBytesBelow(RECORD_BYTES_MAX);
+        change(name, group -> group.activeAt(state.nowMillis()));
+    }
+
+    void requireRecordBytesBelow(long limit) {
+        if (totals().recordBytes() >= limit) {
+            throw TopicError.POLICY_VIOLATION.because(
+                    "the subscriptions and assignments of the database's consumer groups exceed " + limit + " bytes");
+        }
+    }
+
+    /** Changes a group, which is created if it does not exist. */
+    void change(String name, UnaryOperator<ConsumerGroup> change) {
+        ConsumerGroup before = find(name).orElse(null);
+        ConsumerGroup after = change.apply(before == null ? new ConsumerGroup(0, 0, state.nowMillis(), false) : before);
+        tables.put(GroupTables.GROUPS, Key.of(name), after);
+        if (before == null) {
+            changeTotals(totals -> totals.plusGroups(1));
+        } else if (before.expiryMillis() == after.expiryMillis()) {
+            return;
+        } else {
+            tables.remove(GroupTables.GROUPS_BY_EXPIRY, expiryKeyOf(name, before));
+        }
+        tables.put(GroupTables.GROUPS_BY_EXPIRY, expiryKeyOf(name, after), true);
+        state.maintainBy(after.expiryMillis());
+    }
+
+    Stream<GroupRecord> recordsOf(String name) {
+        return tables.rows(GroupTables.RECORDS, Key.of(name)).map(Tables.Row::value);
+    }
+
+    /** Replaces the record with the same key, or removes it for a tombstone. */
+    void store(String name, GroupRecord record) {
+        Key key = Key.of(name).then(Key.ofBytes(record.key()));
+        Optional<GroupRecord> old = tables.find(GroupTables.RECORDS, key);
+        boolean isTombstone = record.value().isEmpty();
+        if (isTombstone) {
+            tables.remove(GroupTables.RECORDS, key);
+        } else {
+            tables.put(GroupTables.RECORDS, key, record);
+        }
+        long bytes =
+                (isTombstone ? 0 : record.bytes()) - old.map(GroupRecord::bytes).orElse(0L);
+        int members = record.members() - old.map(GroupRecord::members).orElse(0);
+        changeTotals(totals -> totals.plusRecordBytes(bytes));
+        change(name, group -> group.plus(members, 0).activeAt(state.nowMillis()));
+    }
+
+    /** Deletes a group with its records and offsets, and returns how many rows that were. */
+    int delete(String name) {
+        if (find(name).isEmpty()) {
+            return 0;
+        }
+        List<GroupRecord> records = recordsOf(name).toList();
+        records.forEach(record -> store(name, new GroupRecord(record.key(), Bytes.EMPTY, 0)));
+        int offsets = new CommittedOffsets(state).removeAll(name, Key.ROOT);
+        tables.remove(GroupTables.GROUPS_BY_EXPIRY, expiryKeyOf(name, find(name).orElseThrow()));
+        tables.remove(GroupTables.GROUPS, Key.of(name));
+        changeTotals(totals -> totals.plusGroups(-1));
+        return 1 + records.size() + offsets;
+    }
+
+    private static Key expiryKeyOf(String name, ConsumerGroup group) {
+        return Key.of(group.expiryMillis()).then(name);
+    }
+}
