@@ -218,6 +218,12 @@
         <artifactId>kafka-server-common</artifactId>
         <version>${kafka.version}</version>
       </dependency>
+      <!-- Kafka's group coordinator needs a registry of this library, in the version that Kafka uses. -->
+      <dependency>
+        <groupId>com.yammer.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>2.2.0</version>
+      </dependency>
       <!-- slf4j: the logging interface of every module. -->
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -5,6 +5,9 @@ import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.cluster.ClusterApis;
+import io.meridian.kafka.group.FindCoordinator;
+import io.meridian.kafka.group.GroupApis;
+import io.meridian.kafka.group.GroupCoordinator;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +15,7 @@ import java.util.List;
 public final class KafkaApis {
     private KafkaApis() {}
 
-    public static List<KafkaApi> of(KafkaNode node) {
+    public static List<KafkaApi> of(KafkaNode node, GroupCoordinator groups) {
         List<KafkaApi> apis = new ArrayList<>();
         // Producing and fetching.
 
@@ -21,6 +24,8 @@ public final class KafkaApis {
         apis.addAll(AdminApis.of(node));
 
         // Consumer groups.
+        apis.add(FindCoordinator.api(node));
+        apis.addAll(new GroupApis(groups).all());
 
         // Producer ids and transactions.
 

@@ -53,7 +53,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.queue
-            engine.topic engine.topic.admin engine.family.topic engine.family
+            engine.topic engine.topic.admin engine.topic.group engine.family.topic engine.family
 
             metadata
 
@@ -87,6 +87,7 @@ final class ArchitectureTest {
             queue.publish queue.gateway queue
 
             kafka.api kafka.admin kafka.cluster kafka.maintenance kafka.session
+            kafka.leader kafka.group.shard kafka.group
             kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan
@@ -473,6 +474,7 @@ final class ArchitectureTest {
                 "io.meridian.store..",
                 "io.meridian.router..",
                 "io.meridian.control..",
+                "io.meridian.kafka.leader",
                 "io.meridian.server..");
         onlyIn("org.apache.kafka..", "io.meridian.kafka..");
         onlyIn("software.amazon..", "io.meridian.control.backup");

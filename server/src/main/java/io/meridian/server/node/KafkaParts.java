@@ -4,6 +4,9 @@ package io.meridian.server.node;
 import io.meridian.kafka.KafkaApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.group.shard.Shards;
+import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.maintenance.Maintenance;
 import io.meridian.kafka.wire.KafkaLimits;
 import io.meridian.kafka.wire.KafkaServer;
@@ -29,11 +32,14 @@ public final class KafkaParts implements AutoCloseable {
     private static final long LOGIN_MILLIS = 10_000;
 
     private final KafkaNode node;
+    private final LeaderServices leaders;
+    private final Shards shards = new Shards();
+    private final GroupCoordinator groups;
     private final List<KafkaApi> apis;
     private final Maintenance maintenance;
     private volatile Optional<KafkaServer> server = Optional.empty();
 
-    KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router) {
+    KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router, LeaderServices leaders) {
         this.node = new KafkaNode(
                 router,
                 topology,
@@ -41,7 +47,10 @@ public final class KafkaParts implements AutoCloseable {
                 peer -> store.isConnected(peer.name()),
                 store.segments(),
                 config.kafka().policies());
-        this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node) : List.of();
+        this.leaders = leaders;
+        leaders.register(Shards.SERVICE, shards);
+        this.groups = GroupCoordinator.of(leaders);
+        this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node, groups) : List.of();
         this.maintenance = new Maintenance(router, node.policies());
     }
 
@@ -74,6 +83,16 @@ public final class KafkaParts implements AutoCloseable {
         return node;
     }
 
+    public GroupCoordinator groups() {
+        return groups;
+    }
+
+    /** Starts no more requests, and ends those that wait for records or for a rebalance. */
+    void stopReading() {
+        server.ifPresent(KafkaServer::stopReading);
+        leaders.endWaits();
+    }
+
     /** Empty unless {@code listen.kafka} is set. */
     public Optional<KafkaServer> server() {
         return server;
@@ -83,5 +102,7 @@ public final class KafkaParts implements AutoCloseable {
     public void close() {
         maintenance.close();
         server.ifPresent(KafkaServer::close);
+        leaders.close();
+        shards.close();
     }
 }

@@ -11,6 +11,8 @@ import io.meridian.control.move.Mover;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.kafka.leader.LeaderEndpoint;
+import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.HostPort;
@@ -163,6 +165,7 @@ public final class Serving implements AutoCloseable {
                     handlers,
                     longReads,
                     blockedClients);
+            LeaderEndpoint leaderEndpoint = new LeaderEndpoint();
             // Before the replicas: one may become leader, and get requests, while others are still loading.
             this.peerServer = startPeerServer(
                     self,
@@ -173,6 +176,7 @@ public final class Serving implements AutoCloseable {
                             new MetadataService(config.control(), metadata, observability.audit()),
                             observability.doctor().service(),
                             new FeedService(() -> Optional.ofNullable(feedSender.get()), handlers),
+                            leaderEndpoint,
                             forwarded),
                     options,
                     setup.tls());
@@ -191,7 +195,9 @@ public final class Serving implements AutoCloseable {
             this.placement = opened(new PlacementParts(config, metadata, store, router, catalog));
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
             this.queue = opened(new QueueParts(config, shared, metadata::topology, store, router, catalog));
-            this.kafka = opened(new KafkaParts(config, metadata::topology, store, router));
+            LeaderServices leaders = new LeaderServices(router, channels::to);
+            this.kafka = opened(new KafkaParts(config, metadata::topology, store, router, leaders));
+            leaderEndpoint.serve(leaders);
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
             every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
@@ -545,7 +551,7 @@ public final class Serving implements AutoCloseable {
     private void drainRequests(long deadlineNanos) {
         resp.stopReading();
         rest.stopReading();
-        kafka.server().ifPresent(KafkaServer::stopReading);
+        kafka.stopReading();
         long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         try {
             if (!router.sessions().awaitAnswers(millis)) {

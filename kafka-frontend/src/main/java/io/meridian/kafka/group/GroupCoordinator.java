@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.group;
+
+import io.meridian.kafka.leader.LeaderServices;
+
+/**
+ * Runs requests about consumer groups from any node, for Kafka's clients and for other APIs. Its parts are thread-safe,
+ * block, check the caller's rights, and throw Kafka's exception if a request fails as a whole.
+ */
+public record GroupCoordinator(GroupMembership membership, GroupOffsets offsets, GroupAdministration administration) {
+    public static GroupCoordinator of(LeaderServices leaders) {
+        ShardClient shard = new ShardClient(leaders);
+        return new GroupCoordinator(
+                new GroupMembership(shard), new GroupOffsets(shard), new GroupAdministration(shard));
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.leader;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Reply;
+import io.meridian.engine.entry.Replica;
+import io.meridian.engine.family.topic.TopicCommands;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.router.route.GroupRoute;
+import java.util.Optional;
+
+/** This node's role as the leader of the group that has a database's topics. It may end at any time. Thread-safe. */
+public final class Leadership {
+    private final MainGroups groups;
+    private final int database;
+    private final GroupRoute route;
+
+    Leadership(MainGroups groups, int database, GroupRoute route) {
+        this.groups = groups;
+        this.database = database;
+        this.route = route;
+    }
+
+    public int database() {
+        return database;
+    }
+
+    /** Whether the database is still in this group and this node leads it, as far as it knows. */
+    public boolean isCurrent() {
+        Replica replica = route.localReplica();
+        return replica != null
+                && replica.isLeader()
+                && route.servesLocally()
+                && groups.routeOf(database).equals(Optional.of(route));
+    }
+
+    /**
+     * Runs a write, or a linearizable read, outside any client's session and quotas. It reaches whichever node leads
+     * the group by then, so the operation needs its own fence. Blocks.
+     *
+     * @throws CommandException if the operation is refused
+     * @throws ControlException if the group does not answer
+     */
+    public <R> R run(TopicOperation<R> operation) {
+        Args line = TopicCommands.lineOf(operation, TopicLimits.DEFAULT);
+        Reply reply = operation instanceof TopicOperation.Read
+                ? groups.calls().read(route.name(), database, line).reply()
+                : groups.calls().write(route.name(), database, line).reply();
+        return TopicCommands.resultOf(operation, reply);
+    }
+}
