@@ -10,10 +10,13 @@ import io.meridian.server.testing.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.GroupState;
@@ -152,6 +155,21 @@ class GroupsIT {
             createTopic();
             assertThat(offsetsOf(admin)).isEmpty();
         }
+    }
+
+    @Tag("long")
+    @Test
+    void kafkajs() throws Exception {
+        try (Admin admin = kafka.clients().admin()) {
+            String name = "kafkajs-grouped";
+            admin.createTopics(List.of(new NewTopic(name, 4, (short) 1))).all().get();
+            Map<TopicPartition, OffsetAndMetadata> start = IntStream.range(0, 4)
+                    .boxed()
+                    .collect(Collectors.toMap(
+                            partition -> new TopicPartition(name, partition), _ -> new OffsetAndMetadata(0)));
+            admin.alterConsumerGroupOffsets("kafkajs-group", start).all().get();
+        }
+        kafka.clients().runNode("kafka-groups.mjs", 2);
     }
 
     @Tag("long")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
@@ -124,6 +125,23 @@ class ConsumerGroupsTest {
         assertThat(commit("small", 1, 1, "")).isEqualTo(TopicError.POLICY_VIOLATION);
         var _ = topics.run(new WriteGroups(fence, List.of(), List.of(), List.of(), List.of("large")));
         assertThat(commit("small", 1, 1, "")).isEqualTo(TopicError.NONE);
+    }
+
+    @Test
+    void aFullDatabaseTakesNoNewGroupAndAnOverdrawnOneOnlyAdvancesOffsets() {
+        commit("g", 0, 1, "");
+
+        topics.redis.precedeWrites(new Section.Budget(0));
+        assertThat(topics.run(new AdmitMembers(fence, List.of("g", "new"))))
+                .extracting(Optional::isPresent)
+                .containsExactly(false, true);
+
+        topics.redis.precedeWrites(new Section.Budget(0), new Section.Overdrawn(0));
+        fence = topics.run(new ClaimGroups());
+        assertThat(commit("g", 0, 2, "")).isEqualTo(TopicError.NONE);
+        assertThat(commit("g", 1, 2, "")).isEqualTo(TopicError.POLICY_VIOLATION);
+        var _ = topics.run(new WriteGroups(fence, List.of(), List.of(), List.of(), List.of("g")));
+        assertThat(names()).isEmpty();
     }
 
     @Test
