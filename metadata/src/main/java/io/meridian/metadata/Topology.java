@@ -136,6 +136,17 @@ public final class Topology {
                 .toList();
     }
 
+    /** The nodes whose replicas of a group are only kept until a change is complete. */
+    public List<NodeId> departingFrom(Group group) {
+        List<String> outgoing = record.getGroupsList().stream()
+                .filter(stored -> stored.getId().equals(group.id().toString()))
+                .flatMap(stored -> stored.getOutgoingList().stream())
+                .toList();
+        return group.nodes().stream()
+                .filter(node -> isLeaving(node) || outgoing.contains(node.name()))
+                .toList();
+    }
+
     /**
      * The number of a region's nodes that have a replica of each group, unless more of them vote; empty for all nodes.
      */

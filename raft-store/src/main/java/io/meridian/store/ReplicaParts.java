@@ -42,6 +42,8 @@ import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
 import io.meridian.store.read.ReadQuorum;
 import io.meridian.store.segment.SegmentFolder;
+import io.meridian.store.segment.repair.ReplicaRepair;
+import io.meridian.store.segment.repair.SegmentScrub;
 import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileClient;
@@ -69,6 +71,8 @@ final class ReplicaParts {
     final EffectListeners effectListeners = new EffectListeners();
     final ReplicaSleep sleep;
     final SegmentFolder segments;
+    final ReplicaRepair repair;
+    final SegmentScrub scrub;
     final SleepGate gate;
     final SleeperExpiry sleeperExpiry;
     final Applier applier;
@@ -117,6 +121,11 @@ final class ReplicaParts {
         ReplicaSegments owner =
                 new ReplicaSegments(state, freshness, sleep, context.disk(), this::isOnDisk, this::stop);
         this.segments = context.segments().newFolder(folder.segments(), owner);
+        this.repair = context.repair()
+                .newRepair(
+                        new ReplicaRepair.Owner(group, folder::epoch, replica::appliedIndex, owner::isCaughtUp),
+                        segments);
+        this.scrub = context.repair().newScrub(segments, repair);
         SnapshotFiles files = new SnapshotFiles(
                 group,
                 context.background(),
@@ -155,7 +164,7 @@ final class ReplicaParts {
                 progress,
                 raft.guard(),
                 nodeClock);
-        this.members = new Members(context, replica, raft, folder, freshness, applier, batcher);
+        this.members = new Members(context, replica, raft, folder, freshness, applier, batcher, repair);
         this.gate = new SleepGate(
                 context,
                 sleep,
@@ -222,11 +231,13 @@ final class ReplicaParts {
             throw new StoreException(
                     "the segment files of group " + group + " cannot be used: " + FileErrors.text(failed), failed);
         }
+        context.repair().open(group, repair);
         sleep.open();
     }
 
     /** Call it after Raft has stopped. */
     void closeSegments() {
+        context.repair().close(desiredMembers().group(), repair);
         context.segments().close(desiredMembers().group(), segments);
     }
 
@@ -287,6 +298,7 @@ final class ReplicaParts {
         level.tick();
         sleep.tick();
         sleeperExpiry.tick();
+        repair.tick();
         if (snapshots.needsEntry()) {
             freshnessAnswers.unstall();
         }

@@ -17,7 +17,6 @@ import io.meridian.store.eviction.PeerMemory;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.FeatureLevelFile;
 import io.meridian.store.files.FileErrors;
-import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
@@ -31,16 +30,15 @@ import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftSettings;
 import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.sleep.SleepScheduler;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,6 +130,7 @@ public final class Store implements AutoCloseable {
         this.pauses =
                 new MemoryPauses(walkMemory::heapBytes, () -> memory.rules().bytesMax(), clock::nanos);
         this.openedNanos = clock.nanos();
+        NodeSegments segments = new NodeSegments(clock, environment.background());
         this.context = new StoreContext(
                 options,
                 commands,
@@ -145,7 +144,8 @@ public final class Store implements AutoCloseable {
                 memory,
                 walkMemory,
                 pauses,
-                new NodeSegments(clock, environment.background()),
+                segments,
+                new NodeRepair(segments, transport, channels, disk, clock),
                 environment.timers(),
                 environment.alarms(),
                 environment.background());
@@ -174,12 +174,12 @@ public final class Store implements AutoCloseable {
         FileChannel lockFile;
         try {
             Files.createDirectories(directory);
-            lockFile = lock(directory);
+            lockFile = StoreDirectory.lock(directory);
         } catch (IOException failed) {
             throw new StoreException(directory + " cannot be used: " + FileErrors.text(failed), failed);
         }
         try {
-            claim(options);
+            StoreDirectory.claim(options);
             FeatureLevelFile levelFile = FeatureLevelFile.open(directory, commands.levels());
             RaftSettings.load();
             Store store = new Store(options, transport, channels, commands, environment, levelFile, lockFile);
@@ -190,41 +190,11 @@ public final class Store implements AutoCloseable {
             store.spaceWork.repeat(QUIET_TICKS * millis);
             return store;
         } catch (IOException failed) {
-            close(lockFile);
+            StoreDirectory.unlock(lockFile);
             throw new StoreException(directory + " cannot be used: " + FileErrors.text(failed), failed);
         } catch (StoreException | RuntimeException | Error refused) {
-            close(lockFile);
+            StoreDirectory.unlock(lockFile);
             throw refused;
-        }
-    }
-
-    private static FileChannel lock(Path directory) throws IOException, StoreException {
-        FileChannel file =
-                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        boolean locked = false;
-        try {
-            locked = file.tryLock() != null;
-        } catch (OverlappingFileLockException sameProcess) {
-            LOG.debug("{} is in use by this process", directory);
-        } finally {
-            if (!locked) {
-                file.close();
-            }
-        }
-        if (!locked) {
-            throw new StoreException(directory + " is in use by another node or process");
-        }
-        return file;
-    }
-
-    private static void claim(StoreOptions options) throws StoreException, IOException {
-        IdentityFile file = new IdentityFile(options.directory(), "node");
-        if (file.exists()) {
-            Map<String, String> identity = file.read();
-            file.require(identity, "cluster", options.cluster());
-            file.require(identity, "node", options.node());
-        } else {
-            file.write(Map.of("cluster", options.cluster(), "node", options.node()));
         }
     }
 
@@ -419,6 +389,11 @@ public final class Store implements AutoCloseable {
         return context.segments();
     }
 
+    /** Fetches missing segments from other nodes, and tells which replicas have all. */
+    public NodeRepair repair() {
+        return context.repair();
+    }
+
     /** Whether a database has keys on this node, and all of them are asleep. */
     public boolean isAsleep(int database) {
         return replicas.values().stream().anyMatch(replica -> replica.sleep().stubOf(database) != null)
@@ -470,7 +445,15 @@ public final class Store implements AutoCloseable {
     /** The gRPC service for other nodes' stores; add it to the node's server. */
     public BindableService service() {
         return new StoreService(
-                transport.self(), clock, wallClocks, peerDisks, peerMemory, replicas, folders, directories::has);
+                transport.self(),
+                clock,
+                wallClocks,
+                peerDisks,
+                peerMemory,
+                replicas,
+                folders,
+                directories::has,
+                repair().server());
     }
 
     private void tick() {
@@ -547,9 +530,10 @@ public final class Store implements AutoCloseable {
             spaceWork.close();
             probe.close();
             context.polls().close();
+            repair().close();
             environment.background().shutdown();
         } finally {
-            close(lockFile);
+            StoreDirectory.unlock(lockFile);
         }
     }
 
@@ -572,14 +556,6 @@ public final class Store implements AutoCloseable {
 
     private static void startClosing(Runnable task) {
         var _ = Thread.ofPlatform().name("meridian-store-close").start(task);
-    }
-
-    private static void close(FileChannel file) {
-        try {
-            file.close();
-        } catch (IOException failed) {
-            LOG.warn("the lock of a store cannot be closed: {}", failed.toString());
-        }
     }
 
     StoreContext context() {

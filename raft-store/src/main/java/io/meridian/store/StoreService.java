@@ -12,6 +12,10 @@ import io.meridian.proto.JoinRequest;
 import io.meridian.proto.JoinResponse;
 import io.meridian.proto.ReplaceAnswer;
 import io.meridian.proto.ReplaceRequest;
+import io.meridian.proto.SegmentChunk;
+import io.meridian.proto.SegmentRequest;
+import io.meridian.proto.SegmentStatus;
+import io.meridian.proto.SegmentStatusRequest;
 import io.meridian.proto.SleepFileChunk;
 import io.meridian.proto.SleepFileRequest;
 import io.meridian.proto.SnapshotChunk;
@@ -23,11 +27,13 @@ import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.membership.JoinClient;
 import io.meridian.store.peer.PeerGuard;
 import io.meridian.store.peer.PeerIdentity;
+import io.meridian.store.segment.repair.SegmentServer;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -42,6 +48,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     private final Map<String, Replica> replicas;
     private final Map<String, ReplicaFolder> folders;
     private final Predicate<String> hasFiles;
+    private final SegmentServer segments;
     // The newest probe stream from each node.
     private final Map<String, ProbeStream> probeStreams = new ConcurrentHashMap<>();
 
@@ -60,7 +67,9 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
             PeerMemory peerMemory,
             Map<String, Replica> replicas,
             Map<String, ReplicaFolder> folders,
-            Predicate<String> hasFiles) {
+            Predicate<String> hasFiles,
+            SegmentServer segments) {
+        this.segments = segments;
         this.hasFiles = hasFiles;
         this.self = self;
         this.clock = clock;
@@ -132,13 +141,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
     @Override
     public void digest(DigestRequest request, StreamObserver<DigestAnswer> answer) {
         replicaFor(request.hasHello(), request.getHello(), request.getGroup(), answer)
-                .ifPresent(replica -> {
-                    var _ = Verifier.answer(replica, request.getGroupTimeMillis())
-                            .thenAccept(response -> {
-                                answer.onNext(response);
-                                answer.onCompleted();
-                            });
-                });
+                .ifPresent(replica -> send(Verifier.answer(replica, request.getGroupTimeMillis()), answer));
     }
 
     @Override
@@ -159,12 +162,42 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
                 }));
     }
 
+    @Override
+    public void readSegment(SegmentRequest request, StreamObserver<SegmentChunk> answer) {
+        if (admits(request.hasHello(), request.getHello(), answer)) {
+            send(segments.answer(request), answer);
+        }
+    }
+
+    @Override
+    public void readSegmentStatus(SegmentStatusRequest request, StreamObserver<SegmentStatus> answer) {
+        if (admits(request.hasHello(), request.getHello(), answer)) {
+            send(segments.answer(request), answer);
+        }
+    }
+
+    private static <T> void send(CompletableFuture<T> result, StreamObserver<T> answer) {
+        var _ = result.whenComplete((value, failed) -> {
+            if (failed == null) {
+                answer.onNext(value);
+                answer.onCompleted();
+            } else {
+                answer.onError(failed);
+            }
+        });
+    }
+
+    /** Whether the caller is a peer. Fails the call if it is not. */
+    private boolean admits(boolean hasHello, Hello hello, StreamObserver<?> answer) {
+        Optional<String> problem = problemWith(hasHello, hello, PeerGuard.caller());
+        problem.ifPresent(reason ->
+                answer.onError(Status.PERMISSION_DENIED.withDescription(reason).asRuntimeException()));
+        return problem.isEmpty();
+    }
+
     /** The replica that a call refers to. Fails the call if there is none, or if the caller is not a peer. */
     private Optional<Replica> replicaFor(boolean hasHello, Hello hello, String group, StreamObserver<?> answer) {
-        Optional<String> problem = problemWith(hasHello, hello, PeerGuard.caller());
-        if (problem.isPresent()) {
-            answer.onError(
-                    Status.PERMISSION_DENIED.withDescription(problem.get()).asRuntimeException());
+        if (!admits(hasHello, hello, answer)) {
             return Optional.empty();
         }
         Replica replica = replicas.get(group);

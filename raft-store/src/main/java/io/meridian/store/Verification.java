@@ -35,8 +35,13 @@ public record Verification(String group, List<Finding> replicas) {
      * @param index the last entry covered by the digest; 0 if there is a problem
      * @param digest empty if there is a problem
      * @param problem why there is no digest; otherwise empty
+     * @param note what the check of its segments has found or left out; may be empty
      */
-    public record Report(String node, long index, String digest, String problem) {
+    public record Report(String node, long index, String digest, String problem, String note) {
+        public Report(String node, long index, String digest, String problem) {
+            this(node, index, digest, problem, "");
+        }
+
         static Report failed(String node, String problem) {
             return new Report(node, 0, "", problem);
         }

@@ -77,6 +77,25 @@ public final class Verifier {
 
     /** The answer of a local replica; the future never fails. */
     static CompletableFuture<DigestAnswer> answer(Replica replica, long groupTimeMillis) {
+        return digest(replica, groupTimeMillis)
+                .thenCompose(digest -> digest.getProblem().isEmpty()
+                        ? withScrub(replica, digest)
+                        : CompletableFuture.completedFuture(digest));
+    }
+
+    /** The digest has only the lengths and hashes of segments. */
+    private static CompletableFuture<DigestAnswer> withScrub(Replica replica, DigestAnswer digest) {
+        return replica.parts().scrub.run().handle((result, failed) -> {
+            if (failed != null) {
+                return problem(failed.toString());
+            }
+            return result.problem().isEmpty()
+                    ? digest.toBuilder().setNote(result.note()).build()
+                    : problem(result.problem());
+        });
+    }
+
+    private static CompletableFuture<DigestAnswer> digest(Replica replica, long groupTimeMillis) {
         return replica.digestCoordinator().at(groupTimeMillis).handle((digest, failed) -> {
             if (failed != null) {
                 return problem(
@@ -118,7 +137,7 @@ public final class Verifier {
         Broadcast.Results<DigestAnswer> results = sent.only(List.of(node)).await(Duration.ofMinutes(ANSWER_MINUTES));
         DigestAnswer reply = results.replies().get(node);
         if (reply != null) {
-            return new Report(node, reply.getIndex(), reply.getDigest(), reply.getProblem());
+            return new Report(node, reply.getIndex(), reply.getDigest(), reply.getProblem(), reply.getNote());
         }
         Throwable failure = Objects.requireNonNull(results.failures().get(node));
         if (failure instanceof TimeoutException) {

@@ -3,7 +3,6 @@ package io.meridian.store;
 
 import static io.meridian.store.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
@@ -20,9 +19,6 @@ import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicLimits;
-import io.meridian.store.segment.MissingSegment;
-import io.meridian.store.segment.MissingSegmentException;
-import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,43 +81,6 @@ final class SegmentsTest {
             Bytes second = fetch(cluster, "a", 1);
             assertThat(second.toString()).contains("second");
             assertThat(BatchHeader.of(second).baseOffset()).isOne();
-        }
-    }
-
-    private static SegmentFolder folderOf(SleepingCluster cluster, String node) {
-        return cluster.nodes
-                .running(node)
-                .store()
-                .segments()
-                .folder(StoreCluster.GROUP)
-                .orElseThrow();
-    }
-
-    @Test
-    @Tag("long")
-    void aReplicaThatInstallsASnapshotLacksThePrefixUntilItIsRepaired() throws Exception {
-        try (SleepingCluster cluster = SleepingCluster.of(directory, "a", "b", "c")) {
-            run(cluster, new EnsureTopic(TOPIC, 1));
-            cluster.awaitCaughtUp();
-            cluster.nodes.stop("c");
-            produce(cluster, "first");
-            Segment prefix = segment(cluster);
-            cluster.nodes.compactLog();
-            cluster.nodes.start("c");
-            cluster.awaitCaughtUp();
-            produce(cluster, "second");
-
-            assertThat(fetch(cluster, "c", 1).toString()).contains("second");
-            assertThatThrownBy(() -> fetch(cluster, "c", 0)).isInstanceOf(MissingSegmentException.class);
-            SegmentFolder folder = folderOf(cluster, "c");
-            assertThat(folder.missing().orElseThrow())
-                    .extracting(MissingSegment::bytes)
-                    .containsExactly(prefix.length());
-
-            SegmentFolder peer = folderOf(cluster, "a");
-            folder.repair(0, segment(cluster), (at, bytes) -> peer.readBytes(0, prefix.id(), at, bytes));
-            assertThat(folder.missing().orElseThrow()).isEmpty();
-            assertThat(fetch(cluster, "c", 0).toString()).contains("first");
         }
     }
 

@@ -138,6 +138,11 @@ public final class StoreCluster implements AutoCloseable {
 
     /** Changes the group's voters in the next topology version, which running nodes learn immediately. */
     public void want(List<String> voters, Epoch epoch) {
+        wantExcept(null, voters, epoch);
+    }
+
+    /** Like {@link #want}, but one replica does not learn of it. */
+    void wantExcept(@Nullable Replica unaware, List<String> voters, Epoch epoch) {
         List<String> learners =
                 nodes().stream().filter(node -> !voters.contains(node)).toList();
         Lineage lineage = membership.lineage().toBuilder()
@@ -145,6 +150,20 @@ public final class StoreCluster implements AutoCloseable {
                 .setEpoch(epoch)
                 .build();
         membership = new Membership(GROUP, voters, learners, membership.version() + 1, lineage);
+        replicas().stream()
+                .filter(replica -> replica != unaware)
+                .forEach(replica -> replica.members().setDesired(membership, preferredLeader));
+    }
+
+    /** Marks learners as departing in the next topology version, which running nodes learn immediately. */
+    void depart(String... learners) {
+        membership = new Membership(
+                GROUP,
+                membership.voters(),
+                membership.learners(),
+                membership.version() + 1,
+                membership.lineage(),
+                List.of(learners));
         replicas().forEach(replica -> replica.members().setDesired(membership, preferredLeader));
     }
 

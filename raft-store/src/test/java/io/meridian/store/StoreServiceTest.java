@@ -14,11 +14,14 @@ import io.meridian.store.membership.JoinClient;
 import io.meridian.store.peer.NodeFeatureLevels;
 import io.meridian.store.peer.PeerIdentity;
 import io.meridian.store.peer.PeerSecret;
+import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.segment.repair.SegmentServer;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +59,8 @@ final class StoreServiceTest {
                 new PeerMemory(),
                 Map.of(),
                 folders,
-                group -> hasFiles);
+                group -> hasFiles,
+                new SegmentServer(new NodeSegments(clock, Runnable::run), _ -> Optional.empty()));
         CompletableFuture<String> remembered = new CompletableFuture<>();
         service.introduce(
                 JoinRequest.newBuilder()

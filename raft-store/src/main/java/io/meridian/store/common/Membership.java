@@ -18,17 +18,30 @@ import java.util.stream.Stream;
  * @param voters at least one
  * @param learners nodes other than the voters
  * @param version the topology version that defines these members
+ * @param departing the members that lose their replicas once the leader reports the change as complete
  */
-public record Membership(String group, List<String> voters, List<String> learners, long version, Lineage lineage) {
+public record Membership(
+        String group,
+        List<String> voters,
+        List<String> learners,
+        long version,
+        Lineage lineage,
+        List<String> departing) {
     public Membership {
         voters = List.copyOf(voters);
         learners = List.copyOf(learners);
+        departing = List.copyOf(departing);
         Set<String> all = new HashSet<>(voters);
         all.addAll(learners);
         if (group.isBlank() || voters.isEmpty() || all.size() != voters.size() + learners.size()) {
             throw new IllegalArgumentException("a group needs a name, a voter, and each node once: " + group + " on "
                     + voters + " and " + learners);
         }
+    }
+
+    /** Members of which none departs. */
+    public Membership(String group, List<String> voters, List<String> learners, long version, Lineage lineage) {
+        this(group, voters, learners, version, lineage, List.of());
     }
 
     /** The initial members of a group in a new cluster. */

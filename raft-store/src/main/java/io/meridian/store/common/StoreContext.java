@@ -9,6 +9,7 @@ import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.time.NodeClock;
 import io.meridian.store.time.WallClocks;
 import io.meridian.store.transport.PeerTransport;
@@ -41,6 +42,7 @@ public record StoreContext(
         WalkBudget walkMemory,
         MemoryPauses pauses,
         NodeSegments segments,
+        NodeRepair repair,
         ScheduledExecutorService timers,
         ScheduledExecutorService alarms,
         Executor background) {

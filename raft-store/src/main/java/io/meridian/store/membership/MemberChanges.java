@@ -49,6 +49,7 @@ public final class MemberChanges {
     private final BooleanSupplier isLeading;
     private final Predicate<String> transferLeadership;
     private final Runnable proposeNoop;
+    private final SegmentGuard segments;
     private final Map<String, Requester> requesters = new ConcurrentHashMap<>();
     private final AtomicBoolean isChanging = new AtomicBoolean();
     // The replica being added. It is not a voter yet, although JRaft lists it immediately; if this leader dies, no one
@@ -68,7 +69,9 @@ public final class MemberChanges {
             BooleanSupplier isLeading,
             Predicate<String> transferLeadership,
             Runnable proposeNoop,
+            SegmentGuard segments,
             NodeClock nodeClock) {
+        this.segments = segments;
         this.proposeNoop = proposeNoop;
         this.group = raft.configuration().desired().group();
         this.raft = raft;
@@ -137,6 +140,8 @@ public final class MemberChanges {
             proposeNoop.run();
         } else if (!isChanging.get() && nodeClock.nanos() - failedNanos > PAUSE_NANOS) {
             requesters.keySet().removeIf(node -> requesterOn(node).isEmpty());
+            // Keeps the answers current for the next report.
+            var _ = segments.awaitedForDeparture();
             if (!requesters.isEmpty() || !matchesDesired()) {
                 start(next());
             }
@@ -162,7 +167,8 @@ public final class MemberChanges {
                             configuration.voters(),
                             configuration.learners(),
                             request,
-                            raft.get().listAlivePeers()));
+                            raft.get().listAlivePeers(),
+                            segments::awaitedForRemoval));
         } catch (IllegalStateException noAnswer) {
             return new MemberStep.Wait("waiting for a leader that answers");
         }
@@ -178,7 +184,9 @@ public final class MemberChanges {
         }
         return switch (next()) {
             case MemberStep.Wait wait -> wait.reason();
-            case MemberStep.None _ when !wasChanging && !isChanging.get() -> "";
+            case MemberStep.None _
+            when !wasChanging && !isChanging.get() ->
+                segments.awaitedForDeparture().orElse("");
             default -> "changing its members";
         };
     }

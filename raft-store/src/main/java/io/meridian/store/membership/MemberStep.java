@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** One change of a group's Raft configuration: the next step towards its desired members. */
@@ -34,13 +35,15 @@ sealed interface MemberStep {
      *
      * @param requesters the replicas that have recently sent join requests, by node
      * @param alive the voters that respond to the leader, and the leader itself
+     * @param awaitedSegments why the remaining voters do not yet have enough copies of the segments; empty if they do
      */
     record LeaderView(
             PeerId leader,
             List<PeerId> voters,
             List<PeerId> learners,
             Map<String, PeerId> requesters,
-            Collection<PeerId> alive) {
+            Collection<PeerId> alive,
+            Supplier<Optional<String>> awaitedSegments) {
         private boolean hasVoterOn(String node) {
             return voters.stream().anyMatch(voter -> voter.getIp().equals(node));
         }
@@ -111,6 +114,10 @@ sealed interface MemberStep {
                 .toList();
         if (staying.size() <= (group.voters().size() - leaving.size()) / 2) {
             return new Wait("waiting until a majority of the remaining voters answer");
+        }
+        Optional<String> awaited = group.awaitedSegments().get();
+        if (awaited.isPresent()) {
+            return new Wait(awaited.get());
         }
         return leaving.contains(group.leader()) ? new TransferLeadership(staying) : new RemoveVoter(leaving.getFirst());
     }

@@ -20,6 +20,7 @@ import io.meridian.store.raft.Applier;
 import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.RaftConfiguration;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.segment.repair.ReplicaRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public final class Members {
     private final Applier applier;
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
+    private final ReplicaRepair repair;
     private final GroupJoin groupJoin;
     private final MemberChanges changes;
     private final Replacements replacements;
@@ -59,7 +61,9 @@ public final class Members {
             ReplicaFolder folder,
             Freshness freshness,
             Applier applier,
-            Batcher batcher) {
+            Batcher batcher,
+            ReplicaRepair repair) {
+        this.repair = repair;
         this.self = context.node();
         this.context = context;
         this.replica = replica;
@@ -74,14 +78,17 @@ public final class Members {
         this.groupJoin = new GroupJoin(context, configuration, freshness, folder, copies, applier::stop);
         // One timeout for the in-flight entries, and one more until JRaft gives up.
         Duration timeout = Duration.ofMillis(2L * context.tuning().electionTimeoutMillis());
+        SegmentGuard segments =
+                new SegmentGuard(configuration, context.repair(), repair, replica::appliedIndex, context.clock());
         this.changes = new MemberChanges(
                 raft,
                 folder,
                 replica::isLeader,
                 node -> replica.transferLeadership(Optional.of(node), timeout),
                 () -> batcher.add(ActiveExpiry.EXPIRE, null),
+                segments,
                 context.clock());
-        this.replacements = new Replacements(changes, raft, replica::isLeader);
+        this.replacements = new Replacements(changes, raft, replica::isLeader, segments);
     }
 
     /**
@@ -152,6 +159,7 @@ public final class Members {
                 .setLeaderSilenceMillis(replica.leaderSilenceMillis())
                 .setMemoryBytes(replica.memoryBytes())
                 .setSleepingBytes(replica.sleepingBytes())
+                .setMissingSegments(repair.status().missingSegments())
                 .addAllTerms(
                         withTerms && raft.isStarted() ? Epochs.termEnds(raft.lastEntry(), raft::termAt) : List.of())
                 .build();

@@ -24,11 +24,13 @@ public final class Replacements {
     private final MemberChanges changes;
     private final RaftMember raft;
     private final BooleanSupplier isLeading;
+    private final SegmentGuard segments;
 
     // By node: the commit index when an operator first asked about its voter.
     private final Map<String, Long> requiredIndexes = new ConcurrentHashMap<>();
 
-    Replacements(MemberChanges changes, RaftMember raft, BooleanSupplier isLeading) {
+    Replacements(MemberChanges changes, RaftMember raft, BooleanSupplier isLeading, SegmentGuard segments) {
+        this.segments = segments;
         this.changes = changes;
         this.raft = raft;
         this.isLeading = isLeading;
@@ -72,7 +74,7 @@ public final class Replacements {
             requiredIndexes.remove(name);
             answer.accept(remove(voter.get(), isDryRun));
         } else if (voter.get().equals(raft.get().getNodeId().getPeerId())) {
-            answer.accept(result(State.DONE, "node " + name + " votes"));
+            answer.accept(progressOfVoter(name));
         } else {
             raft.askTerm(
                     voter.get(), ANSWER_MILLIS_MAX, term -> answer.accept(progressByTerm(name, voter.get(), term)));
@@ -91,7 +93,7 @@ public final class Replacements {
                 return result(State.UNDER_WAY, changes.progress(voter));
             }
             requiredIndexes.remove(name);
-            return result(State.DONE, "node " + name + " votes");
+            return progressOfVoter(name);
         }
         return term == 0
                 ? result(State.UNDER_WAY, "waiting for node " + name + " to ask to join")
@@ -99,6 +101,13 @@ public final class Replacements {
                         State.REFUSED,
                         "node " + name + " does not answer: start it first, with an empty data directory if the old"
                                 + " one is lost");
+    }
+
+    /** The operator may wipe another node next, so a voter is not done while it lacks segments. */
+    private Replacement progressOfVoter(String name) {
+        return segments.awaitedForVoter(name)
+                .map(awaited -> result(State.UNDER_WAY, awaited))
+                .orElseGet(() -> result(State.DONE, "node " + name + " votes"));
     }
 
     private Replacement remove(PeerId voter, boolean isDryRun) {

@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -48,6 +49,11 @@ public final class PeerChannels {
     /** The cluster incarnation that is sent with calls on these channels. */
     public ClusterIdentity clusterIdentity() {
         return self.clusterIdentity();
+    }
+
+    /** The nodes whose addresses are known, which may include this one. */
+    public Set<String> nodes() {
+        return Set.copyOf(addresses.nodes());
     }
 
     PeerAddresses addresses() {

@@ -4,7 +4,7 @@ package io.meridian.store.segment;
 import java.io.IOException;
 
 /** A range of a file does not hold the batches that belong there. */
-final class DamageException extends IOException {
+public final class DamageException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final transient Extent extent;

@@ -13,6 +13,9 @@ import java.nio.ByteBuffer;
 final class GapFiller {
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /** Larger, because each chunk from another region costs a round trip. */
+    private static final int COPY_BYTES = 4 << 20;
+
     private final SegmentFiles files;
 
     GapFiller(SegmentFiles files) {
@@ -71,7 +74,7 @@ final class GapFiller {
     /** Writes in place: nothing reads a missing range, and the applier writes only beyond it. */
     private void copy(SegmentFolder.Source source, SegmentFile file, Extent gap) throws IOException {
         for (long at = gap.start().position(); at < gap.end().position(); ) {
-            int wanted = (int) Math.min(CHUNK_BYTES, gap.end().position() - at);
+            int wanted = (int) Math.min(COPY_BYTES, gap.end().position() - at);
             Bytes chunk = source.read(at, wanted);
             if (chunk.isEmpty() || chunk.length() > wanted) {
                 throw new IOException("the source of " + file.fileName() + " has returned " + chunk.length()

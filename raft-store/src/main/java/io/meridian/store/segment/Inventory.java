@@ -64,6 +64,12 @@ final class Inventory {
         return known == null || isNew || !known.unused.isEmpty() || !known.version.equals(version());
     }
 
+    /** Whether the last comparison still holds. Never blocks. */
+    boolean isCurrent() {
+        Comparison known = latest;
+        return known != null && known.version.equals(version());
+    }
+
     /** The result of the last comparison. Never blocks. */
     List<MissingSegment> lastMissing() {
         Comparison known = latest;

@@ -9,4 +9,8 @@ import io.meridian.engine.segment.Segment;
  * @param segment as the state had it when it was found missing; an open one may have grown since
  * @param bytes how many are missing
  */
-public record MissingSegment(int database, Segment segment, long bytes) {}
+public record MissingSegment(int database, Segment segment, long bytes) {
+    public SegmentName name() {
+        return new SegmentName(database, segment.id());
+    }
+}

@@ -7,12 +7,14 @@ import io.meridian.store.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,15 @@ public final class NodeSegments implements SegmentReader {
     /** The folder of the node's replica of a group, if it has one. */
     public Optional<SegmentFolder> folder(String group) {
         return Optional.ofNullable(folders.get(group));
+    }
+
+    /** The folders that may have a segment: its group's, and then those of other groups that have such a file. */
+    public List<SegmentFolder> foldersFor(String group, SegmentName name) {
+        Stream<SegmentFolder> others = folders.entrySet().stream()
+                .filter(other ->
+                        !other.getKey().equals(group) && other.getValue().hasFile(name))
+                .map(Map.Entry::getValue);
+        return Stream.concat(folder(group).stream(), others).toList();
     }
 
     @Override

@@ -80,6 +80,10 @@ final class SegmentFiles {
         return files.values();
     }
 
+    boolean contains(SegmentName name) {
+        return files.containsKey(name);
+    }
+
     /** Returns a file that the caller must release; null if there is none. */
     @Nullable
     SegmentFile acquire(SegmentName name) {

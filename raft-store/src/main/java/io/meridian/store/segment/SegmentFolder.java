@@ -25,6 +25,7 @@ public final class SegmentFolder implements SegmentReader {
     private final SegmentFiles files;
     private final SegmentWriter writer;
     private final LocalReads reads;
+    private final FileChecks checks;
     private final GapFiller gaps;
     private final Inventory inventory;
     private final Upkeep upkeep;
@@ -33,6 +34,11 @@ public final class SegmentFolder implements SegmentReader {
     public interface Source {
         /** Returns from one to {@code bytesMax} bytes that start at a position of the file. */
         Bytes read(long position, int bytesMax) throws IOException;
+    }
+
+    /** Is told of each chunk that {@link #verify} has read, and may delay the next one. */
+    public interface Pace {
+        void passed(int bytes) throws IOException;
     }
 
     /** Keeps files from being deleted until it is closed, once. */
@@ -47,6 +53,7 @@ public final class SegmentFolder implements SegmentReader {
         this.files = new SegmentFiles(disk, nodeCheckpoints, owner::stop);
         this.writer = new SegmentWriter(files, owner, clock);
         this.reads = new LocalReads(files);
+        this.checks = new FileChecks(files);
         this.gaps = new GapFiller(files);
         this.inventory = new Inventory(files, writer, owner, clock);
         this.upkeep = new Upkeep(files, inventory, gaps, clock);
@@ -118,6 +125,33 @@ public final class SegmentFolder implements SegmentReader {
         return run.batches().slice(from, from + Math.min(bytesMax, run.batches().length() - from));
     }
 
+    /**
+     * Whether this replica's copy of a segment is known to start with the batches of the given one. After a failover,
+     * replicas of the old epoch may have appended other batches under the same id.
+     */
+    public boolean sharesHistory(int database, Segment segment) throws IOException {
+        SegmentName name = new SegmentName(database, segment.id());
+        Checkpoint end = Checkpoint.endOf(segment);
+        return checks.passesThrough(name, end)
+                || lastMissing().stream()
+                        .anyMatch(missing ->
+                                missing.name().equals(name) && end.matches(Checkpoint.endOf(missing.segment())));
+    }
+
+    /** Reads all valid ranges of a file, if it still exists. Damage that it finds becomes missing. */
+    public void verify(SegmentName name, Pace pace) throws IOException {
+        checks.verify(name, pace);
+    }
+
+    /** The segments that have a file here. Never blocks. */
+    public List<SegmentName> names() {
+        return files.all().stream().map(SegmentFile::name).toList();
+    }
+
+    boolean hasFile(SegmentName name) {
+        return files.contains(name);
+    }
+
     private MissingSegmentException missing(SegmentName name) {
         return new MissingSegmentException(
                 "the requested records are missing from " + files.disk().path(name.fileName()));
@@ -137,6 +171,16 @@ public final class SegmentFolder implements SegmentReader {
      */
     public Optional<List<MissingSegment>> missing() throws IOException {
         return inventory.missing();
+    }
+
+    /** Like {@link #missing}, but about a second old. Never blocks. */
+    public List<MissingSegment> lastMissing() {
+        return inventory.lastMissing();
+    }
+
+    /** Whether the state certainly names no segment. Never blocks. */
+    public boolean isKnownEmpty() {
+        return inventory.isCurrent() && lastMissing().isEmpty() && files.all().isEmpty();
     }
 
     /**

@@ -107,6 +107,11 @@ public final class PeerRegions {
         byName.values().forEach(listener);
     }
 
+    /** Whether a node is known to be in another region. */
+    public boolean isRemote(String node) {
+        return byNode.containsKey(node);
+    }
+
     /** The node's region; null if it is this node's region, or unknown. */
     @Nullable
     RemoteRegion of(String node) {

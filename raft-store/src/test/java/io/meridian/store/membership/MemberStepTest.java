@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ final class MemberStepTest {
     private final List<PeerId> learners = new ArrayList<>();
     private final Map<String, PeerId> joining = new HashMap<>();
     private final Set<String> dead = new HashSet<>();
+    private Optional<String> awaitedSegments = Optional.empty();
     private PeerId leader = PeerTransport.peerId("a");
 
     private MemberStep next(List<String> wanted) {
@@ -34,7 +36,8 @@ final class MemberStepTest {
                 "here/0",
                 wanted,
                 NODES.stream().filter(node -> !wanted.contains(node)).toList());
-        return MemberStep.next(members, new MemberStep.LeaderView(leader, voters, learners, joining, alive()));
+        return MemberStep.next(
+                members, new MemberStep.LeaderView(leader, voters, learners, joining, alive(), () -> awaitedSegments));
     }
 
     private List<PeerId> alive() {
@@ -45,6 +48,16 @@ final class MemberStepTest {
     void aResponsiveVoterStaysUntilItsReplacementHasJoined() {
         assertThat(next(List.of("a", "b", "d")))
                 .isEqualTo(new MemberStep.Wait("waiting for d to ask to become a voter"));
+    }
+
+    @Test
+    void missingSegmentsKeepAResponsiveVoterButNotASilentOne() {
+        awaitedSegments = Optional.of("waiting for segments");
+
+        assertThat(next(List.of("a", "b"))).isEqualTo(new MemberStep.Wait("waiting for segments"));
+        assertThat(next(List.of("b", "c"))).isEqualTo(new MemberStep.Wait("waiting for segments"));
+        dead.add("c");
+        assertThat(next(List.of("a", "b"))).isEqualTo(new MemberStep.RemoveVoter(PeerTransport.peerId("c")));
     }
 
     /** An empty disk also has that id, and would vote without its predecessor's promises. */

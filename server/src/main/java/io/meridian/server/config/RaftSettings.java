@@ -17,7 +17,8 @@ public record RaftSettings(
         int snapshotLogPercent,
         int levelMax,
         Duration verifyInterval,
-        boolean mayRelay) {
+        boolean mayRelay,
+        long repairBytesPerSecond) {
     static RaftSettings of(Values values) {
         return new RaftSettings(
                 values.get(Settings.ELECTION_TIMEOUT),
@@ -27,6 +28,7 @@ public record RaftSettings(
                 values.get(Settings.SNAPSHOT_LOG_PERCENT),
                 values.get(Settings.LEVEL_MAX),
                 values.get(Settings.VERIFY_INTERVAL),
-                values.get(Settings.RELAY));
+                values.get(Settings.RELAY),
+                values.get(Settings.REPAIR_BYTES_PER_SECOND));
     }
 }

@@ -329,6 +329,12 @@ final class Settings {
             "Whether this node, as leader, sends entries to one learner per remote region, which "
                     + "[relays them](wan.md). If `false`, each learner gets its own compressed copy.");
 
+    static final Setting<Long> REPAIR_BYTES_PER_SECOND = withDefault(
+            "raft.repair-bytes-per-second",
+            SettingType.bytes("1KiB", "1TiB"),
+            "64MiB",
+            "The rate at which this node fetches the [segments of topics that it lacks](runbooks.md#missing-segments).");
+
     static final Setting<Path> BACKUP_FOLDER = optional(
             "backup.folder",
             SettingType.PATH,
@@ -466,6 +472,7 @@ final class Settings {
                             LEVEL_MAX,
                             VERIFY_INTERVAL,
                             RELAY,
+                            REPAIR_BYTES_PER_SECOND,
                             BACKUP_FOLDER,
                             BACKUP_BUCKET,
                             BACKUP_PREFIX,

@@ -44,6 +44,7 @@ final class NodeReplicas {
         this.store = store;
         this.addresses = addresses;
         this.regions = regions;
+        store.repair().limitRate(config.raft().repairBytesPerSecond());
         // Replicas replay their logs before the router, and with it the live catalog, exists.
         store.sleep().rules(new SleepRules(config, config.databases().newCatalog()));
     }
@@ -104,7 +105,8 @@ final class NodeReplicas {
                     names(group.voters()),
                     names(group.learners()),
                     topology.version(),
-                    group.lineage());
+                    group.lineage(),
+                    names(topology.departingFrom(group)));
             Optional<Replica> running = store.replica(members.group());
             if (!group.isOn(config.node())) {
                 if (byGroup.remove(members.group()) != null) {

@@ -148,7 +148,15 @@ final class ConfigLoaderTest {
         Duration verify = Duration.ofHours(6);
         assertThat(config.raft())
                 .isEqualTo(new RaftSettings(
-                        Duration.ofMillis(1_500), Duration.ofMinutes(30), 256L << 20, 16L << 30, 50, 0, verify, true));
+                        Duration.ofMillis(1_500),
+                        Duration.ofMinutes(30),
+                        256L << 20,
+                        16L << 30,
+                        50,
+                        0,
+                        verify,
+                        true,
+                        64L << 20));
         assertThat(config.eventLoops()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(config.databases().anonymous()).isEmpty();
         assertThat(config.databases().all())

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment.repair;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.SegmentReader.Location;
+import io.meridian.proto.SegmentRequest;
+import io.meridian.store.segment.DamageException;
+import io.meridian.store.segment.SegmentFolder;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the missing ranges of one segment, each chunk from the nearest node that has it. Not thread-safe. */
+final class SegmentDownload {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentDownload.class);
+
+    private final Location location;
+    private final SegmentPeers peers;
+    private final Throttle throttle;
+    private final Set<String> excluded = new HashSet<>();
+    private final SequencedSet<String> senders = new LinkedHashSet<>();
+
+    SegmentDownload(Location location, SegmentPeers peers, Throttle throttle) {
+        this.location = location;
+        this.peers = peers;
+        this.throttle = throttle;
+    }
+
+    /** Throws {@link UnavailableSegmentException} if no node sends the right bytes. */
+    void into(SegmentFolder folder) throws IOException {
+        while (true) {
+            senders.clear();
+            try {
+                folder.repair(location.database(), location.segment(), this::read);
+                return;
+            } catch (DamageException wrongBytes) {
+                if (senders.isEmpty()) {
+                    throw wrongBytes;
+                }
+                // A replica from before a failover may have other batches under the same id. The hash does not tell
+                // which sender that is, so they are left out one by one.
+                LOG.warn(
+                        "group {}: the copy of a segment from {} is discarded: {}",
+                        location.group(),
+                        senders,
+                        wrongBytes.getMessage());
+                excluded.add(senders.getFirst());
+            }
+        }
+    }
+
+    private Bytes read(long position, int bytesMax) throws IOException {
+        SegmentRequest.Builder request = LocalCopies.requestFor(location);
+        request.getBytesBuilder().setPosition(position).setBytesMax(bytesMax);
+        SegmentPeers.Found found =
+                peers.find(request.build(), excluded).orElseThrow(() -> new UnavailableSegmentException(location));
+        senders.add(found.node());
+        throttle.pass(found.chunk().getData().size());
+        return Bytes.of(found.chunk().getData().toByteArray());
+    }
+}

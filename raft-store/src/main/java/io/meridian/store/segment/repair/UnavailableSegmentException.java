@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.segment.repair;
+
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader.Location;
+import java.io.IOException;
+
+/** No node that answers has the requested bytes of a segment. */
+final class UnavailableSegmentException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    UnavailableSegmentException(Location location) {
+        super(describe(location.segment()));
+    }
+
+    private static String describe(Segment segment) {
+        return "no reachable node has all of the segment with the offsets " + segment.baseOffset() + " to "
+                + (segment.endOffset() - 1) + "; if it is lost, delete the partition's records before offset "
+                + segment.endOffset() + " with DeleteRecords, or wait for the retention";
+    }
+}
