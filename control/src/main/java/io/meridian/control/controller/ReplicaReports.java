@@ -235,6 +235,11 @@ record ReplicaReports(
         if (!responds(node)) {
             return topology.findNode(node).isPresent() ? "away" : "new";
         }
-        return topology.groups().stream().allMatch(group -> hasCaughtUp(node, group)) ? "up" : "behind";
+        if (!topology.groups().stream().allMatch(group -> hasCaughtUp(node, group))) {
+            return "behind";
+        }
+        boolean lacksSegments =
+                reports.getOrDefault(node, List.of()).stream().anyMatch(report -> report.getMissingSegments() > 0);
+        return lacksSegments ? "repairing" : "up";
     }
 }

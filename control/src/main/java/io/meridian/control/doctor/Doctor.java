@@ -21,6 +21,7 @@ import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.StoreHealth;
 import io.meridian.store.common.ReplicaStatus;
+import io.meridian.store.segment.repair.RepairStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,6 +171,7 @@ public final class Doctor {
         }
         for (Replica replica : vitals.store().replicas()) {
             ReplicaStatus status = replica.status();
+            RepairStatus repair = vitals.store().repair().status(replica.group());
             report.addReplicas(ReplicaDiagnostics.newBuilder()
                     .setGroup(status.group())
                     .setLeader(status.leader().orElse(""))
@@ -180,6 +182,8 @@ public final class Doctor {
                     .setLevelVersion(vitals.versionOf(status.level()))
                     .setProblem(status.problem().orElse(""))
                     .setDegradation(status.degradation().orElse(""))
+                    .setMissingSegments(repair.missingSegments())
+                    .setUnavailableSegments(repair.unavailable().size())
                     .setPosition(ReplicaPosition.newBuilder()
                             .setTerm(replica.members().term())
                             .setAppliedIndex(status.appliedIndex())

@@ -64,8 +64,23 @@ record UpgradeStatus(ClusterDiagnostics diagnostics) {
                 return Optional.of("group " + group.id() + " needs it while these voters are unhealthy: "
                         + String.join(", ", others));
             }
+            others.retainAll(healthy);
+            List<String> repairing =
+                    others.stream().filter(other -> isRepairing(other, group)).toList();
+            if (others.size() - repairing.size() < ClusterDiagnostics.majority(group)) {
+                return Optional.of("group " + group.id() + " needs it while these voters fetch missing segments: "
+                        + String.join(", ", repairing));
+            }
         }
         return Optional.empty();
+    }
+
+    /** Segments that no node has do not count, because waiting does not bring them back. */
+    private boolean isRepairing(String node, Group group) {
+        return diagnostics
+                .replica(node, group)
+                .filter(replica -> replica.getMissingSegments() > replica.getUnavailableSegments())
+                .isPresent();
     }
 
     /**

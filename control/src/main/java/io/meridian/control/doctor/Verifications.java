@@ -203,7 +203,7 @@ public final class Verifications implements Operation, AutoCloseable {
                         reply.problem().isEmpty() ? reply.index() : Table.NONE,
                         reply.digest(),
                         replica.verdict().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        reply.problem());
+                        reply.problem().isEmpty() ? reply.note() : reply.problem());
             }
         }
         return table;

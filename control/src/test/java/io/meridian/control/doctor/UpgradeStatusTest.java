@@ -29,6 +29,17 @@ final class UpgradeStatusTest {
     }
 
     @Test
+    void aVoterThatFetchesSegmentsHoldsBackTheRestartOfTheOthers() {
+        cluster.replica("us-2", replica -> replica.setMissingSegments(3));
+        assertThat(outcome().text())
+                .containsPattern("us-1 .* false +group us/0 needs it while these voters fetch missing segments: us-2")
+                .containsPattern("us-2 .* true");
+
+        cluster.replica("us-2", replica -> replica.setUnavailableSegments(3));
+        assertThat(outcome().text()).containsPattern("us-1 .* true");
+    }
+
+    @Test
     void halfwayItNamesTheNodesWhoseUpgradeEndsTheRollback() {
         cluster.node("us-1", UpgradeStatusTest::upgrade).node("us-2", UpgradeStatusTest::upgrade);
 

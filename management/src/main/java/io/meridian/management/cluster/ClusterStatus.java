@@ -79,6 +79,12 @@ record ClusterStatus(
             @Doc("The heap that its keys and values use.") @Nullable
             Long memoryBytes,
 
+            @Doc("How many segments of topics it lacks; absent if none. It is lagging meanwhile.") @Nullable
+            Long missingSegments,
+
+            @Doc("How many of those no reachable node has; absent if none.") @Nullable
+            Long unavailableSegments,
+
             @Doc("Why it is hindered or stopped.") @Nullable String problem) {}
 
     static ClusterStatus of(String self, ClusterDiagnostics found) {
@@ -149,7 +155,7 @@ record ClusterStatus(
         ReplicaDiagnostics replica = found.replica(node, group).orElse(null);
         if (replica == null) {
             String state = found.reports().containsKey(node) ? "missing" : "silent";
-            return new GroupReplica(node, role, state, null, null, null, null, null, null);
+            return new GroupReplica(node, role, state, null, null, null, null, null, null, null, null);
         }
         // Nodes of the previous release report no position.
         Optional<ReplicaPosition> position = Optional.of(replica.getPosition()).filter(_ -> replica.hasPosition());
@@ -164,6 +170,8 @@ record ClusterStatus(
                         .orElse(null),
                 replica.getStalenessMillis() == Long.MAX_VALUE ? null : replica.getStalenessMillis(),
                 position.map(ReplicaPosition::getMemoryBytes).orElse(null),
+                replica.getMissingSegments() == 0 ? null : replica.getMissingSegments(),
+                replica.getUnavailableSegments() == 0 ? null : replica.getUnavailableSegments(),
                 problem.isEmpty() ? null : problem);
     }
 
@@ -174,6 +182,6 @@ record ClusterStatus(
         if (!replica.getDegradation().isEmpty()) {
             return "hindered";
         }
-        return ClusterDiagnostics.isHealthy(replica) ? "healthy" : "lagging";
+        return ClusterDiagnostics.isHealthy(replica) && replica.getMissingSegments() == 0 ? "healthy" : "lagging";
     }
 }

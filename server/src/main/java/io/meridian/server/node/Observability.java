@@ -8,6 +8,7 @@ import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.QueueStatuses;
 import io.meridian.control.doctor.RecentAudit;
 import io.meridian.control.doctor.SeedCheck;
+import io.meridian.control.doctor.SegmentCheck;
 import io.meridian.control.doctor.TimeCheck;
 import io.meridian.metadata.Catalog;
 import io.meridian.router.audit.Audit;
@@ -49,6 +50,7 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
                         serving.router().quotas().timeBudgets(),
                         serving.router().catalog()));
         doctor.check("queues", () -> QueueStatuses.findings(store, catalog));
+        doctor.check("segments", () -> SegmentCheck.findings(store, catalog));
         doctor.check("moves", serving.mover()::findings);
         doctor.check("key placement", serving.layoutCheck()::findings);
         doctor.check("the seeds", () -> SeedCheck.findings(config.node(), config.topology(), serving.topology()));
