@@ -20,7 +20,7 @@ final class ShardTimers implements CoordinatorTimer<CoordinatorRecord> {
     /** @param dueNanos since the origin */
     private record Timer(String key, long dueNanos, TimeoutOperation<CoordinatorRecord> operation) {}
 
-    /** There are no retries: a failed write ends the shard, and the next one starts its timers anew. */
+    /** There are no retries: a failed write closes the shard, and its replacement restarts the timers. */
     @Override
     public void schedule(
             String key, long delay, TimeUnit unit, boolean retry, TimeoutOperation<CoordinatorRecord> operation) {
