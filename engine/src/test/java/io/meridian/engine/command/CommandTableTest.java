@@ -103,6 +103,7 @@ class CommandTableTest {
                         "MERIDIAN|MOVE",
                         "MERIDIAN|QUEUE-REMOVE",
                         "MERIDIAN|RECORD-RELEASE",
+                        "MERIDIAN|TOPIC-REMOVE",
                         "MERIDIAN|DATABASE-DROP",
                         "MERIDIAN|DATABASE-UPDATE",
                         "MERIDIAN|RESTORE-CANCEL",
