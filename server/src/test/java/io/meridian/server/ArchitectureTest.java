@@ -52,7 +52,7 @@ final class ArchitectureTest {
             engine.queue engine.queue.inspect
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
-            engine.family.queue
+            engine.family.operation engine.family.queue
             engine.topic engine.topic.admin engine.topic.group engine.family.topic engine.family
 
             metadata

@@ -1,73 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.topic;
 
-import static io.meridian.engine.command.Family.MERIDIAN;
-import static io.meridian.engine.command.Flag.ADMIN;
-import static io.meridian.engine.command.Flag.FROM_NODES;
-import static io.meridian.engine.command.Flag.NOSCRIPT;
-import static io.meridian.engine.command.Flag.NO_MULTI;
-import static io.meridian.engine.command.Flag.REMOVES;
-import static io.meridian.engine.command.Flag.SECRETS;
-import static io.meridian.engine.command.Flag.USES_HIDDEN_KEYS;
-import static io.meridian.engine.command.KeySpec.NONE;
+import static io.meridian.engine.family.operation.OperationCommands.decoded;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
-import io.meridian.engine.CorruptBytesException;
-import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.codec.Codec;
-import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.Flag;
+import io.meridian.engine.family.operation.OperationCommands;
+import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
+import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The internal commands that carry a {@link TopicOperation} to a database's main group. Clients cannot call them. */
 public final class TopicCommands {
-    private static final String SINCE = "0.3.0";
-    private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS};
-    private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS, REMOVES};
+    private static final OperationCommands COMMANDS = new OperationCommands("TOPIC");
     private static final Codec<TopicLimits> LIMITS = Codec.of(TopicLimits.class);
 
-    public static final List<Command> ALL = Stream.of(
-                    MERIDIAN.read("MERIDIAN|TOPIC-READ", 5, NONE, SINCE, TopicCommands::read, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|TOPIC-WRITE", 5, NONE, SINCE, TopicCommands::write, INTERNAL),
-                    MERIDIAN.write("MERIDIAN|TOPIC-REMOVE", 5, NONE, SINCE, TopicCommands::write, REMOVAL))
-            .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
-            .toList();
+    public static final List<Command> ALL = COMMANDS.declare(5, TopicCommands::read, TopicCommands::write);
 
     private TopicCommands() {}
 
     /** Builds the command for an operation. */
     public static Args lineOf(TopicOperation<?> operation, TopicLimits limits) {
-        String subcommand =
+        Kind kind =
                 switch (operation) {
-                    case TopicOperation.Read<?> _ -> "TOPIC-READ";
-                    case TopicOperation.Removal<?> _ -> "TOPIC-REMOVE";
-                    default -> "TOPIC-WRITE";
+                    case TopicOperation.Read<?> _ -> Kind.READ;
+                    case TopicOperation.Removal<?> _ -> Kind.REMOVE;
+                    default -> Kind.WRITE;
                 };
-        return Args.of(List.of(
-                Bytes.of("MERIDIAN"),
-                Bytes.of(subcommand),
-                Bytes.of(operation.getClass().getSimpleName()),
-                RecordTypes.encode(operation),
-                LIMITS.encode(limits)));
+        return COMMANDS.lineOf(kind, operation, LIMITS.encode(limits));
     }
 
     /** Decodes the reply to {@link #lineOf}; throws CommandException for an error. */
     public static <R> R resultOf(TopicOperation<R> operation, Reply reply) {
-        return switch (reply) {
-            case Reply.Bulk(Bytes encoded) ->
-                TopicOperations.resultCodecOf(operation).decode(encoded);
-            case Reply.Failure failure -> throw new CommandException(failure);
-            default -> throw new IllegalStateException("unexpected reply to a topic operation: " + reply);
-        };
+        return OperationCommands.resultOf(TopicOperations.resultCodecOf(operation), reply);
     }
 
     /** A database's topics, for one command. */
@@ -87,35 +58,24 @@ public final class TopicCommands {
 
     private record Call<R>(TopicOperation<R> operation, TopicLimits limits) {
         static Call<?> of(Args args) {
-            try {
-                return new Call<>(
-                        TopicOperations.decode(args.textAt(2), args.bytesAt(3)), LIMITS.decode(args.bytesAt(4)));
-            } catch (CorruptBytesException malformed) {
-                throw new CommandException("ERR " + malformed.getMessage());
-            }
+            return decoded(() -> new Call<>(
+                    TopicOperations.decode(args.textAt(2), args.bytesAt(3)), LIMITS.decode(args.bytesAt(4))));
         }
 
         Reply answer(KeyspaceView keys) {
-            return replyOf(operation.run(stateOf(keys, limits)));
+            return new Reply.Bulk(
+                    TopicOperations.resultCodecOf(operation).encode(operation.run(stateOf(keys, limits))));
         }
 
         Reply apply(KeyspaceView keys) {
-            TopicState state = stateOf(keys, limits);
-            R result;
-            try {
-                result = state.apply(operation);
-            } catch (CommandException | CorruptBytesException failed) {
-                throw failed;
-            } catch (RuntimeException bug) {
-                // Every replica has failed alike and has undone the changes. Stopping would take down all other
-                // tenants.
-                return Reply.Failure.internalError(bug);
+            // A refused removal would keep records beyond their retention, or a transaction open.
+            if (!(operation instanceof TopicOperation.Removal)
+                    && keys.hiddenKeys().isOutOfTime()) {
+                return ScriptBudget.EXHAUSTED;
             }
-            return replyOf(result);
-        }
-
-        private Reply replyOf(R result) {
-            return new Reply.Bulk(TopicOperations.resultCodecOf(operation).encode(result));
+            return OperationCommands.applied(
+                    TopicOperations.resultCodecOf(operation),
+                    () -> stateOf(keys, limits).apply(operation));
         }
     }
 }
