@@ -5,14 +5,23 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.Producer;
+import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicConfig;
 import io.meridian.engine.topic.model.TopicError;
 import java.util.List;
 import java.util.Optional;
 
-/** Appends producers' batches. Each is stored or refused on its own. */
-public record Append(List<Batch> batches) implements TopicOperation.Write<List<Append.Result>> {
+/**
+ * Appends producers' batches. Each is stored or refused on its own.
+ *
+ * @param transactionalId which the producer of any transactional batch must own; empty if there is none
+ */
+public record Append(List<Batch> batches, String transactionalId) implements TopicOperation.Write<List<Append.Result>> {
+    public Append(List<Batch> batches) {
+        this(batches, "");
+    }
+
     /**
      * One batch in Kafka's format, whose records the frontend has checked. The remaining components say what it found,
      * because the engine does not read records.
@@ -37,23 +46,32 @@ public record Append(List<Batch> batches) implements TopicOperation.Write<List<A
                 .toList();
     }
 
-    private static Result append(TopicState state, Batch batch) {
+    private Result append(TopicState state, Batch batch) {
         PartitionLog log = state.log(state.topics().require(Topic.Ref.of(batch.topic)), batch.partition);
         BatchHeader header = headerOf(batch.bytes);
         boolean isIdempotent = header.producerId() != BatchHeader.NO_PRODUCER;
-        // First, so that a stored batch is never reported as refused after a quota or a setting has changed.
+        OpenTransactions transactions = new OpenTransactions(state);
+        if (header.isTransactional()) {
+            // The partition's own row of the producer may be older than the fencing, or may have been evicted.
+            ProducerEpoch producer = new ProducerEpoch(header.producerId(), header.producerEpoch());
+            var _ = transactions.ownedBy(transactionalId, producer, TopicError.INVALID_PRODUCER_EPOCH);
+        }
+        // Early, so that a stored batch is never reported as refused after a quota or a setting has changed.
         Optional<Producer.Batch> duplicate = isIdempotent ? state.producers().check(log, header) : Optional.empty();
         if (duplicate.isPresent()) {
             return resultOf(log, duplicate.get().baseOffset(), duplicate.get().maxTimestamp());
         }
-        if (header.isTransactional()) {
-            throw TopicError.INVALID_TXN_STATE.because("the producer has no open transaction with this partition");
+        if (isIdempotent) {
+            transactions.check(log, header);
         }
         checkConfig(log.topic().config(), batch, header, state.nowMillis());
         state.requireDisk(header.totalBytes());
         BatchHeader stored = log.append(batch.bytes);
         if (isIdempotent) {
             state.producers().record(log, stored);
+        }
+        if (stored.isTransactional()) {
+            transactions.record(log, stored);
         }
         return resultOf(log, stored.baseOffset(), stored.maxTimestamp());
     }

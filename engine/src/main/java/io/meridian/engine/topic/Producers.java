@@ -32,9 +32,9 @@ public final class Producers {
         this.tables = state.tables();
     }
 
-    /** A new producer id. It contains the leader epoch, so a failover or a restore does not repeat one. */
+    /** A new producer id. It is random, so that a failover or a restore does not repeat one. */
     public long nextId() {
-        return ((long) state.totals().epoch() << 40) + state.nextNumber();
+        return state.nonceOf(state.nextNumber());
     }
 
     /** Checks a batch's epoch and sequence. Returns the stored batch if it is a duplicate. */

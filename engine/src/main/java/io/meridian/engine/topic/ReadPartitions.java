@@ -2,15 +2,23 @@
 package io.meridian.engine.topic;
 
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.AbortedRange;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Finds the segments from which a consumer reads next. The result has an item for each position. */
 public record ReadPartitions(List<Position> positions) implements TopicOperation.Read<List<ReadPartitions.Result>> {
     /** More than one, so that a fetch does not end early at the end of a segment. */
     private static final int SEGMENTS_MAX = 2;
+
+    /** The aborted ranges after a position that one result lists. */
+    private static final int ABORTED_MAX = 256;
+
+    /** Once the results list this many ranges, further partitions that have any must wait for the next fetch. */
+    private static final int ABORTED_TOTAL_MAX = 10_000;
 
     /** The next offset that a consumer wants. The caller checks that it is in range. */
     public record Position(Topic.Ref topic, int partition, long offset) {}
@@ -21,6 +29,9 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
      * @param topic the topic's name, for the check of the consumer's rights
      * @param stableOffset the first offset of an open transaction, or else the end
      * @param segments the first ones that have records from the position on
+     * @param aborted the aborted transactions that overlap the offsets from the position up to the committed limit
+     * @param committedLimit a {@code read_committed} consumer gets only batches that start before this offset. It is
+     *     the stable offset, or less if the list of aborted transactions had to be cut
      */
     public record Result(
             TopicError error,
@@ -30,21 +41,28 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
             long startOffset,
             long stableOffset,
             long endOffset,
-            List<Segment> segments) {
+            List<Segment> segments,
+            List<AbortedRange> aborted,
+            long committedLimit) {
         static Result of(TopicError.Refusal refusal) {
-            return new Result(refusal.error(), "", 0, -1, -1, -1, -1, List.of());
+            return new Result(refusal.error(), "", 0, -1, -1, -1, -1, List.of(), List.of(), -1);
         }
     }
 
     @Override
     public List<Result> run(TopicState state) {
         int epoch = state.totals().epoch();
-        return positions.stream()
-                .map(position -> state.attempt(() -> read(state, position, epoch), Result::of))
-                .toList();
+        List<Result> results = new ArrayList<>(positions.size());
+        int abortedTotal = 0;
+        for (Position position : positions) {
+            boolean mayListAborted = abortedTotal < ABORTED_TOTAL_MAX;
+            results.add(state.attempt(() -> read(state, position, epoch, mayListAborted), Result::of));
+            abortedTotal += results.getLast().aborted.size();
+        }
+        return results;
     }
 
-    private static Result read(TopicState state, Position position, int epoch) {
+    private static Result read(TopicState state, Position position, int epoch, boolean mayListAborted) {
         Topic topic = state.topics().require(position.topic);
         PartitionLog log = state.log(topic, position.partition);
         Partition partition = log.partition();
@@ -52,14 +70,24 @@ public record ReadPartitions(List<Position> positions) implements TopicOperation
         List<Segment> segments = hasRecords
                 ? log.segmentsFrom(position.offset).limit(SEGMENTS_MAX).toList()
                 : List.of();
+        long stableOffset = new OpenTransactions(state).stableOffset(log);
+        AbortedRanges.Found aborted = new AbortedRanges.Found(List.of(), stableOffset);
+        if (hasRecords && position.offset < stableOffset) {
+            AbortedRanges ranges = new AbortedRanges(state);
+            aborted = mayListAborted || ranges.isEmpty(log)
+                    ? ranges.find(log, position.offset, stableOffset, ABORTED_MAX)
+                    : new AbortedRanges.Found(List.of(), position.offset);
+        }
         return new Result(
                 TopicError.NONE,
                 topic.name(),
                 topic.number(),
                 epoch,
                 partition.startOffset(),
+                stableOffset,
                 partition.endOffset(),
-                partition.endOffset(),
-                segments);
+                segments,
+                aborted.ranges(),
+                aborted.limit());
     }
 }

@@ -4,6 +4,7 @@ package io.meridian.engine.topic;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.model.AbortedRange;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.Topic;
@@ -34,6 +35,18 @@ final class TopicTables {
 
     /** By a prefix of the keys of partitions that must all be reviewed: the key at which to continue. */
     static final Table<Bytes> SWEEPS = Table.of(142, Bytes.class);
+
+    /** By producer id, topic number and partition: the first offset of an open transaction there, or -1. */
+    static final Table<Long> TRANSACTION_PARTITIONS = Table.of(151, Long.class);
+
+    /** The same offsets, by topic number, partition and offset. */
+    static final Table<Long> OPEN_OFFSETS = Table.of(152, Long.class);
+
+    /** By topic number, partition, scale and first offset; see {@link AbortedRanges}. */
+    static final Table<AbortedRange> ABORTED = Table.of(153, AbortedRange.class);
+
+    /** By the key of a partition, or the number of a deleted topic: the ranges that end before this offset can go. */
+    static final Table<Long> ABORTED_CLEANUPS = Table.of(154, Long.class);
 
     private TopicTables() {}
 }

@@ -17,12 +17,15 @@ import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.group.GroupCleanup;
 import io.meridian.engine.topic.group.ReadGroups;
 import io.meridian.engine.topic.group.ReadOffsets;
+import io.meridian.engine.topic.transaction.TransactionExtension;
+import io.meridian.engine.topic.transaction.TransactionOperations;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
-    static final List<TopicExtension> EXTENSIONS = List.of(TopicSettings.EXTENSION, new GroupCleanup());
+    static final List<TopicExtension> EXTENSIONS =
+            List.of(TopicSettings.EXTENSION, new GroupCleanup(), new TransactionExtension());
 
     static final RecordTypes TYPES = new RecordTypes(
             "topic operation",
@@ -36,7 +39,10 @@ public final class TopicOperations {
 
                     // Consumer groups.
                     List.of(ReadOffsets.class, ReadGroups.class),
-                    operationsIn(CoordinatorOperations.class)));
+                    operationsIn(CoordinatorOperations.class),
+
+                    // Producer ids and transactions.
+                    operationsIn(TransactionOperations.class)));
 
     private TopicOperations() {}
 

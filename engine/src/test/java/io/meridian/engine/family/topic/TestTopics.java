@@ -72,10 +72,14 @@ public final class TestTopics {
     }
 
     public Append.Result append(String topic, int partition, BatchBuilder batch) {
+        return append("", topic, partition, batch);
+    }
+
+    public Append.Result append(String transactionalId, String topic, int partition, BatchBuilder batch) {
         Bytes bytes = batch.build();
         Append.Batch one = new Append.Batch(
                 topic, partition, bytes, false, BatchHeader.of(bytes).maxTimestamp());
-        return run(new Append(List.of(one))).getFirst();
+        return run(new Append(List.of(one), transactionalId)).getFirst();
     }
 
     public Bytes fileOf(Segment segment) {

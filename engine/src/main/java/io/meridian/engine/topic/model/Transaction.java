@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic.model;
+
+import io.meridian.engine.ordered.Table;
+import java.util.Optional;
+
+/**
+ * The owner of a transactional id, and the state of its latest transaction.
+ *
+ * @param dueMillis when the transaction times out if it is open, and otherwise when the id expires
+ * @param bytes what the partitions and offsets of an open transaction count as
+ */
+public record Transaction(Owner owner, Status status, long dueMillis, int bytes) {
+    /** By transactional id. */
+    public static final Table<Transaction> TABLE = Table.of(150, Transaction.class);
+
+    /** A transaction ends in one log entry, so it has none of Kafka's intermediate states. */
+    public enum Status {
+        EMPTY,
+        OPEN,
+        COMMITTED,
+        ABORTED
+    }
+
+    /**
+     * The only producer that may use a transactional id.
+     *
+     * @param previous what it had before it bumped its own epoch, by which a retry of that request is recognized
+     * @param leaderEpoch of the database, when the producer got its epoch
+     */
+    public record Owner(ProducerEpoch producer, Optional<ProducerEpoch> previous, int leaderEpoch, int timeoutMillis) {}
+
+    public boolean isOpen() {
+        return status == Status.OPEN;
+    }
+
+    public long producerId() {
+        return owner.producer.producerId();
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic.transaction;
+
+import io.meridian.engine.topic.PartitionLog;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.model.ProducerEpoch;
+import io.meridian.engine.topic.model.TopicError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What producers ask of a transaction coordinator. Each operation may be repeated.
+ *
+ * <p>Those of transactions also run on a full disk. An open transaction holds up consumers, and a producer sends its
+ * abort only after its earlier requests have been answered.
+ */
+public final class TransactionOperations {
+    private TransactionOperations() {}
+
+    /** Returns the id for an idempotent producer without transactions. Nothing is stored for it until it writes. */
+    public record NewProducerId() implements TopicOperation.Write<Long> {
+        @Override
+        public Long run(TopicState state) {
+            return state.producers().nextId();
+        }
+    }
+
+    /**
+     * Gives a transactional id to a producer. Its last owner is fenced, and an open transaction is aborted.
+     *
+     * @param current set by an owner that bumps its own epoch, which fails if it has been fenced (KIP-360)
+     */
+    public record InitTransactions(String transactionalId, int timeoutMillis, Optional<ProducerEpoch> current)
+            implements TopicOperation.Removal<ProducerEpoch> {
+        @Override
+        public ProducerEpoch run(TopicState state) {
+            return new Transactions(state).init(transactionalId, timeoutMillis, current);
+        }
+    }
+
+    /** Starts a transaction, unless one is open. Returns when it times out. */
+    public record BeginTransaction(String transactionalId, ProducerEpoch producer)
+            implements TopicOperation.Removal<Long> {
+        @Override
+        public Long run(TopicState state) {
+            return new Transactions(state).begin(transactionalId, producer).dueMillis();
+        }
+    }
+
+    /** Some partitions of a topic. */
+    public record TopicPartitions(String topic, List<Integer> partitions) {}
+
+    /**
+     * Adds all partitions to a transaction, which starts if none is open, or else none of them. The result has an error
+     * for each partition, in order.
+     */
+    public record AddPartitionsToTransaction(
+            String transactionalId, ProducerEpoch producer, List<TopicPartitions> topics)
+            implements TopicOperation.Removal<List<TopicError>> {
+        @Override
+        public List<TopicError> run(TopicState state) {
+            List<Optional<PartitionLog>> logs = new ArrayList<>();
+            for (TopicPartitions some : topics) {
+                var found = state.topics().find(some.topic);
+                for (int partition : some.partitions) {
+                    logs.add(found.filter(topic -> partition >= 0 && partition < topic.partitions())
+                            .map(topic -> state.log(topic, partition)));
+                }
+            }
+            if (logs.stream().anyMatch(Optional::isEmpty)) {
+                return logs.stream()
+                        .map(log -> log.isEmpty()
+                                ? TopicError.UNKNOWN_TOPIC_OR_PARTITION
+                                : TopicError.OPERATION_NOT_ATTEMPTED)
+                        .toList();
+            }
+            new Transactions(state)
+                    .addPartitions(
+                            transactionalId,
+                            producer,
+                            logs.stream().map(Optional::orElseThrow).toList());
+            return logs.stream().map(_ -> TopicError.NONE).toList();
+        }
+    }
+
+    /** Writes a transaction's markers, and commits or drops its offsets. Returns whether it was still open. */
+    public record EndTransaction(String transactionalId, ProducerEpoch producer, boolean isCommit)
+            implements TopicOperation.Removal<Boolean> {
+        @Override
+        public Boolean run(TopicState state) {
+            return new Transactions(state).end(transactionalId, producer, isCommit);
+        }
+    }
+}

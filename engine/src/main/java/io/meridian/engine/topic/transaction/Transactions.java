@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic.transaction;
+
+import io.meridian.engine.topic.OpenTransactions;
+import io.meridian.engine.topic.PartitionLog;
+import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.model.ProducerEpoch;
+import io.meridian.engine.topic.model.TopicError;
+import io.meridian.engine.topic.model.Transaction;
+import io.meridian.engine.topic.model.Transaction.Owner;
+import io.meridian.engine.topic.model.Transaction.Status;
+import io.meridian.engine.topic.transaction.TransactionTables.PendingOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The life cycle of a database's transactions. Changing a constant needs a feature level. */
+final class Transactions {
+    /** Kafka's default of {@code transaction.max.timeout.ms}. */
+    static final long TIMEOUT_MILLIS_MAX = TimeUnit.MINUTES.toMillis(15);
+
+    /** Kafka's default of {@code transactional.id.expiration.ms}. */
+    static final long IDLE_MILLIS_MAX = TimeUnit.DAYS.toMillis(7);
+
+    /** As in Kafka, which keeps the highest epoch for fencing. */
+    static final int EPOCH_MAX = Short.MAX_VALUE - 1;
+
+    /** Also bounds the aborted ranges that overlap one offset. */
+    static final int OPEN_MAX = 10_000;
+
+    /** What a partition or an offset counts as, besides the offset's group name and metadata. */
+    static final int ROW_BYTES = 64;
+
+    /** Bounds the work of the log entry that ends a transaction. */
+    static final int TRANSACTION_BYTES_MAX = 1 << 20;
+
+    private static final long TOTAL_BYTES_MAX = 16 << 20;
+    private static final int ABORTED_BYTES_PER_RUN = 64 << 10;
+
+    private final TopicState state;
+    private final TransactionalIds ids;
+    private final OpenTransactions partitions;
+    private final TransactionOffsets offsets;
+
+    Transactions(TopicState state) {
+        this.state = state;
+        this.ids = new TransactionalIds(state);
+        this.partitions = new OpenTransactions(state);
+        this.offsets = new TransactionOffsets(state);
+    }
+
+    /** See {@link TransactionOperations.InitTransactions}. */
+    ProducerEpoch init(String id, int timeoutMillis, Optional<ProducerEpoch> current) {
+        if (timeoutMillis <= 0 || timeoutMillis > TIMEOUT_MILLIS_MAX) {
+            throw TopicError.INVALID_TRANSACTION_TIMEOUT.because(
+                    "transaction.timeout.ms must be from 1 to " + TIMEOUT_MILLIS_MAX);
+        }
+        Transaction known = ids.find(id).orElse(null);
+        if (known == null) {
+            state.requireMemory();
+            return assign(id, newProducer(), current, timeoutMillis);
+        }
+        Owner owner = known.owner();
+        if (current.isPresent() && current.equals(owner.previous()) && isOfThisLeaderEpoch(owner)) {
+            return owner.producer();
+        }
+        if (current.isPresent() && !current.get().equals(owner.producer())) {
+            throw TopicError.PRODUCER_FENCED.because("a newer producer has this transactional id");
+        }
+        return fence(id, known, current, timeoutMillis);
+    }
+
+    /** Aborts what is open, and moves on to an epoch that no producer has had. */
+    private ProducerEpoch fence(String id, Transaction known, Optional<ProducerEpoch> previous, int timeoutMillis) {
+        ProducerEpoch old = known.owner().producer();
+        if (known.isOpen()) {
+            finish(old, false);
+        }
+        // A failover or a restore may have lost later epochs of this producer id.
+        boolean mayBump = old.epoch() < EPOCH_MAX && isOfThisLeaderEpoch(known.owner());
+        ProducerEpoch next = mayBump ? new ProducerEpoch(old.producerId(), old.epoch() + 1) : newProducer();
+        return assign(id, next, previous, timeoutMillis);
+    }
+
+    private boolean isOfThisLeaderEpoch(Owner owner) {
+        return owner.leaderEpoch() == state.totals().epoch();
+    }
+
+    private ProducerEpoch newProducer() {
+        return new ProducerEpoch(state.producers().nextId(), 0);
+    }
+
+    private ProducerEpoch assign(
+            String id, ProducerEpoch producer, Optional<ProducerEpoch> previous, int timeoutMillis) {
+        saveIdle(id, new Owner(producer, previous, state.totals().epoch(), timeoutMillis), Status.EMPTY);
+        return producer;
+    }
+
+    private void saveIdle(String id, Owner owner, Status status) {
+        ids.save(id, new Transaction(owner, status, state.nowMillis() + IDLE_MILLIS_MAX, 0));
+    }
+
+    /** Starts a transaction, unless one is open. */
+    Transaction begin(String id, ProducerEpoch producer) {
+        Transaction known = ownedBy(id, producer);
+        if (known.isOpen()) {
+            return known;
+        }
+        if (ids.totals().open() >= OPEN_MAX) {
+            throw TopicError.POLICY_VIOLATION.because("the database already has " + OPEN_MAX + " open transactions");
+        }
+        Owner owner = known.owner();
+        Transaction begun = new Transaction(owner, Status.OPEN, state.nowMillis() + owner.timeoutMillis(), 0);
+        ids.save(id, begun);
+        return begun;
+    }
+
+    void addPartitions(String id, ProducerEpoch producer, List<PartitionLog> logs) {
+        Transaction open = begin(id, producer);
+        int growth = 0;
+        for (PartitionLog log : logs) {
+            growth += partitions.add(producer.producerId(), log) ? ROW_BYTES : 0;
+        }
+        grow(id, open, growth);
+    }
+
+    void addOffset(String id, ProducerEpoch producer, PendingOffset offset) {
+        Transaction known = ownedBy(id, producer);
+        if (!known.isOpen()) {
+            throw TopicError.INVALID_TXN_STATE.because("the producer has no open transaction");
+        }
+        grow(id, known, offsets.put(producer.producerId(), offset));
+    }
+
+    /** The error is not one that producers retry, because they could not abort meanwhile. */
+    private void grow(String id, Transaction open, int growth) {
+        if (growth == 0) {
+            return;
+        }
+        if (open.bytes() + growth > TRANSACTION_BYTES_MAX) {
+            throw TopicError.POLICY_VIOLATION.because("the transaction has too many partitions and offsets");
+        }
+        if (growth > 0 && (state.isOverdrawn() || ids.totals().bytes() + growth > TOTAL_BYTES_MAX)) {
+            throw TopicError.POLICY_VIOLATION.because("the database has no room for larger transactions");
+        }
+        ids.save(id, new Transaction(open.owner(), Status.OPEN, open.dueMillis(), open.bytes() + growth));
+    }
+
+    /** Returns whether the transaction was open. Repeating its outcome is not an error. */
+    boolean end(String id, ProducerEpoch producer, boolean isCommit) {
+        Transaction known = ownedBy(id, producer);
+        Status outcome = isCommit ? Status.COMMITTED : Status.ABORTED;
+        if (known.isOpen()) {
+            finish(producer, isCommit);
+            saveIdle(id, known.owner(), outcome);
+        } else if (known.status() != outcome) {
+            throw TopicError.INVALID_TXN_STATE.because("the producer has no open transaction");
+        }
+        return known.isOpen();
+    }
+
+    private void finish(ProducerEpoch producer, boolean isCommit) {
+        partitions.end(producer, isCommit);
+        offsets.end(producer.producerId(), isCommit);
+    }
+
+    /** Aborts some of the transactions that have timed out, and schedules the maintenance for the next one. */
+    void abortTimedOut() {
+        for (int bytes = 0; bytes < ABORTED_BYTES_PER_RUN; ) {
+            String id = ids.nextTimedOut(TIMEOUT_MILLIS_MAX).orElse(null);
+            if (id == null) {
+                ids.scheduleFirst(TransactionTables.OPEN_BY_TIMEOUT);
+                return;
+            }
+            Transaction late = ids.find(id).orElseThrow();
+            var _ = fence(id, late, Optional.empty(), late.owner().timeoutMillis());
+            bytes += ROW_BYTES + late.bytes();
+        }
+        state.maintainBy(state.nowMillis());
+    }
+
+    private Transaction ownedBy(String id, ProducerEpoch producer) {
+        return partitions.ownedBy(id, producer, TopicError.PRODUCER_FENCED);
+    }
+}
