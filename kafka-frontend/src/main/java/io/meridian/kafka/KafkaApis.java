@@ -8,6 +8,7 @@ import io.meridian.kafka.cluster.ClusterApis;
 import io.meridian.kafka.group.FindCoordinator;
 import io.meridian.kafka.group.GroupApis;
 import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.transaction.TransactionApis;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,6 +29,7 @@ public final class KafkaApis {
         apis.addAll(new GroupApis(groups).all());
 
         // Producer ids and transactions.
+        apis.addAll(TransactionApis.ALL);
 
         return List.copyOf(apis);
     }

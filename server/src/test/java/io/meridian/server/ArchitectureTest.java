@@ -53,7 +53,8 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.operation engine.family.queue
-            engine.topic engine.topic.admin engine.topic.group engine.family.topic engine.family
+            engine.topic engine.topic.admin engine.topic.group engine.topic.transaction
+            engine.family.topic engine.family
 
             metadata
 
@@ -88,7 +89,7 @@ final class ArchitectureTest {
             queue.publish queue.gateway queue
 
             kafka.api kafka.admin kafka.cluster kafka.maintenance kafka.session
-            kafka.leader kafka.group.shard kafka.group
+            kafka.leader kafka.group.shard kafka.group kafka.transaction
             kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan
