@@ -152,7 +152,8 @@ final class ReplicaParts {
                 progress, counters, raft, context.transport(), batcher, freshness, tuning.readDeadlineMillis());
         this.readIndexes = new ReadIndexes(quorum, counters, tuning.readDeadlineMillis(), nodeClock);
         this.newest = new NewestState(state, clock, batcher, progress, counters, tuning.readDeadlineMillis());
-        this.leadership = new Leadership(context, clock, state, raft, batcher, readIndexes, freshness, progress);
+        this.leadership =
+                new Leadership(context, clock, state, raft, batcher, readIndexes, freshness, progress, folder::epoch);
         applier.listen(leadership);
         this.freshnessAnswers = new FreshnessAnswers(
                 raft.configuration(),

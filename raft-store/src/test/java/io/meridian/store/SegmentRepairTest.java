@@ -155,6 +155,9 @@ final class SegmentRepairTest {
             Replica leader = cluster.nodes.replica("b");
             eventually("b leads", leader::isLeader);
             cluster.produceOn(() -> leader, "kept", 1, 2);
+            assertThat(leader.state().read(group -> group.topics().totals(0)).epoch())
+                    .as("the leader epoch of the first append after the failover")
+                    .isPositive();
             Segment segment =
                     leader.state().read(group -> group.topics().segments(0)).getFirst();
             cluster.nodes.start("c");

@@ -109,6 +109,10 @@ public final class EntryCursor {
                         state.genesis(genesis.seed(), genesis.incarnation());
                         yield JUST_OK;
                     }
+                    case Section.Epoch epoch -> {
+                        state.startEpoch(epoch.number());
+                        yield NONE;
+                    }
                     case Section.Legacy migrated -> {
                         legacy = new LegacyWrites(state, index, epochMillis, seed, migrated.isFull());
                         yield NONE;

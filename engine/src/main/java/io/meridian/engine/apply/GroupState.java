@@ -97,6 +97,11 @@ public final class GroupState {
         return incarnation;
     }
 
+    /** The number of the last {@link Section.Epoch}; 0 if there was none since the genesis entry. */
+    public long epoch() {
+        return keys.auxiliary().leaderEpochs().groupEpoch();
+    }
+
     /**
      * Turns a state restored from a backup into the start of a new group, by dropping everything but the old group's
      * data. The next genesis entry assigns the new incarnation.
@@ -503,6 +508,19 @@ public final class GroupState {
         } else if (incarnation == 0) {
             // A restored state keeps its seed, because its keys are hashed with it.
             incarnation = newIncarnation;
+            raiseLeaderEpochs(0);
+        }
+    }
+
+    void startEpoch(long number) {
+        if (number != epoch()) {
+            raiseLeaderEpochs(number);
+        }
+    }
+
+    private void raiseLeaderEpochs(long groupEpoch) {
+        if (featureLevel() >= FeatureLevels.LEVEL_3) {
+            keys.auxiliary().leaderEpochs().raiseAll(groupEpoch, keys.wallSecond(epochMillis));
         }
     }
 

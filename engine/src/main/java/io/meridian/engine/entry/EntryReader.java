@@ -64,6 +64,7 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.EXPIRE -> new Section.Expire(expiryLimit(in));
             case EntryWriter.EXPIRE_IN -> expireIn(in);
             case EntryWriter.WAKE -> new Section.Wake(database(in));
+            case EntryWriter.EPOCH -> new Section.Epoch(in.varint());
             case EntryWriter.GENESIS -> new Section.Genesis(in.i64(), in.i64());
             case EntryWriter.LEGACY -> new Section.Legacy(in.u8() == 1);
             case EntryWriter.BUDGET -> {

@@ -29,6 +29,7 @@ import java.util.zip.CRC32C;
  *         | 13                                                      all databases are
  *         | 14 limit:varint count:varint database:varint*           remove expired keys of these databases
  *         | 15 database:varint                                      writes to a database will follow
+ *         | 16 number:varint                                        the group has been failed over
  *         | 20 database:varint steps:varint overdrawn:u8          a database's step limit
  *         | 21 database:varint bytes:varint                         the limit of a database's hidden keys
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
@@ -53,6 +54,7 @@ public final class EntryWriter {
     static final int ALL_RESERVE = 13;
     static final int EXPIRE_IN = 14;
     static final int WAKE = 15;
+    static final int EPOCH = 16;
     static final int SCRIPT_LIMIT = 20;
     static final int HIDDEN_LIMIT = 21;
 
@@ -121,6 +123,10 @@ public final class EntryWriter {
             case Section.Wake wake -> {
                 out.u8(WAKE);
                 out.varint(wake.database());
+            }
+            case Section.Epoch epoch -> {
+                out.u8(EPOCH);
+                out.varint(epoch.number());
             }
             case Section.Genesis genesis -> {
                 out.u8(GENESIS);

@@ -121,6 +121,14 @@ public sealed interface Section {
      */
     record Legacy(boolean isFull) implements Section {}
 
+    /**
+     * Records that the group has been failed over, which raises the leader epoch of all its topics. It precedes the new
+     * epoch's writes; a repetition is ignored. Needs feature level 3.
+     *
+     * @param number see {@link Replica#epoch}
+     */
+    record Epoch(long number) implements Section {}
+
     /** Stores a version of the cluster metadata; ignored unless it is newer than the current one. */
     record Metadata(long version, Bytes bytes) implements Section {}
 

@@ -14,6 +14,7 @@ import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.DatabaseSteps;
 import io.meridian.engine.database.IdempotencyTable;
 import io.meridian.engine.database.ImportProgress;
+import io.meridian.engine.database.LeaderEpochs;
 import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.database.NonceTable;
 import io.meridian.engine.database.OpenDatabases;
@@ -71,13 +72,14 @@ public final class AuxiliaryState {
     private static final int STORAGE = 22;
     private static final int QUEUE_USAGE = 23;
     private static final int RESTORE_LOCK = 30;
+    private static final int LEADER_EPOCHS = 31;
 
     /** A restore suspends expiry, eviction and moves as an import does, but never times out. */
     private static final ImportProgress RESTORING = new ImportProgress(0, 0, Long.MAX_VALUE);
 
     /** The kinds that the digest of a single database leaves out. */
     private static final List<Integer> CATALOG_KINDS =
-            List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS, RESTORE_LOCK);
+            List.of(METADATA, RECORDS, RECORD_COPY, DROPPED_IDS, RESTORE_LOCK, LEADER_EPOCHS);
 
     private final MemoryAccount memory;
     private final EntryBudget budget;
@@ -88,6 +90,7 @@ public final class AuxiliaryState {
     private final RecordTable records;
     private final OpenDatabases databases;
     private final RestoreLocks restoreLocks;
+    private final LeaderEpochs leaderEpochs = new LeaderEpochs();
     // By database, with no entry for a database that has nothing. Some maps are concurrent because INFO reads their
     // sizes without the lock.
     private final Map<Integer, ScriptCache> scripts = new ConcurrentSkipListMap<>();
@@ -188,6 +191,10 @@ public final class AuxiliaryState {
 
     public RestoreLocks restoreLocks() {
         return restoreLocks;
+    }
+
+    public LeaderEpochs leaderEpochs() {
+        return leaderEpochs;
     }
 
     public KeyOwnerships ownerships() {
@@ -406,6 +413,7 @@ public final class AuxiliaryState {
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
      *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
      *           | 21 script counts of the usage | 22 storage history | 23 usage of the queue | 30 restore lock
+     *           | 31 leader epochs
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -427,7 +435,7 @@ public final class AuxiliaryState {
      */
     public IntStream databaseIds() {
         return freeze().stream()
-                .filter(one -> one.kind != DROPPED_IDS)
+                .filter(one -> one.kind != DROPPED_IDS && one.kind != LEADER_EPOCHS)
                 .mapToInt(one -> one.kind == METADATA || one.kind == RECORDS ? OpenDatabases.SYSTEM_ID : one.database)
                 .distinct();
     }
@@ -476,6 +484,9 @@ public final class AuxiliaryState {
         if (!dropped.isEmpty()) {
             all.add(new Frozen(DROPPED_IDS, 0, out -> OpenDatabases.write(dropped, out)));
         }
+        if (!leaderEpochs.isInitial()) {
+            all.add(new Frozen(LEADER_EPOCHS, 0, leaderEpochs.copy()::writeTo));
+        }
         return all;
     }
 
@@ -501,6 +512,7 @@ public final class AuxiliaryState {
                 case RECORDS -> records.readFrom(in);
                 case RECORD_COPY -> databases.put(checked(database), DatabaseCopy.readFrom(in));
                 case RESTORE_LOCK -> restoreLocks.put(checked(database), RestoreLock.readFrom(in));
+                case LEADER_EPOCHS -> leaderEpochs.readFrom(in);
                 case DROPPED_IDS -> databases.readDropped(in);
                 default -> throw new CorruptBytesException("unknown kind " + kind + " of auxiliary state");
             }

@@ -174,7 +174,7 @@ public final class GroupTopics {
             return index.between(keyOf(table.tag()), keyOf(table.tag() + 1));
         }
 
-        private static Bytes keyOf(int tag) {
+        static Bytes keyOf(int tag) {
             return Bytes.of(new byte[] {(byte) tag});
         }
 

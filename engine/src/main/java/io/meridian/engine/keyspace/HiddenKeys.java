@@ -128,6 +128,17 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     @Override
+    public int epochFloor() {
+        return group.auxiliary().leaderEpochs().floor();
+    }
+
+    @Override
+    public int nextEpoch(int current) {
+        requireMutation();
+        return group.auxiliary().leaderEpochs().next(current, group.wallSecond(view.nowMillis()));
+    }
+
+    @Override
     public QueueUsage usage() {
         return group.auxiliary().queueUsage(view.database);
     }

@@ -5,15 +5,19 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.database.LeaderEpochs;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.topic.model.TopicSummary;
+import io.meridian.engine.topic.model.TopicTotals;
 import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The replicated steps by which a group receives or gives away a database's keys (ADR 0059).
@@ -31,6 +35,7 @@ public final class MoveSteps {
     private final GroupKeys keys;
     private final KeyOwnerships ownerships;
     private final StorageLedger storage;
+    private final LeaderEpochs leaderEpochs;
     private final int database;
     private final long nowMillis;
     private final long version;
@@ -39,6 +44,7 @@ public final class MoveSteps {
         this.keys = keys;
         this.ownerships = keys.auxiliary().ownerships();
         this.storage = keys.auxiliary().storage();
+        this.leaderEpochs = keys.auxiliary().leaderEpochs();
         this.database = database;
         this.nowMillis = nowMillis;
         this.version = version;
@@ -119,7 +125,12 @@ public final class MoveSteps {
     /** Resumes serving any keys that the group gave away, and fences out earlier movers. */
     public KeyOwnership resume(long revision) {
         KeyOwnership now = at(revision);
-        return put(now.at(now.stage() == Stage.LEFT ? Stage.SETTLED : now.stage()));
+        KeyOwnership resumed = put(now.at(now.stage() == Stage.LEFT ? Stage.SETTLED : now.stage()));
+        if (resumed.isMain() && !now.isMain()) {
+            // The other group may have served the topics, and then lost its records in a failover.
+            changeLeaderEpoch(epoch -> leaderEpochs.next(epoch, keys.wallSecond(nowMillis)));
+        }
+        return resumed;
     }
 
     /** Stops serving the keys that the next layout assigns to another group. */
@@ -131,7 +142,26 @@ public final class MoveSteps {
         if (keys.auxiliary().importProgress(database).isActive(nowMillis)) {
             throw new CommandException("ERR an import into the database is under way");
         }
-        return put(now.at(Stage.LEFT, now.layout(), next));
+        KeyOwnership left = put(now.at(Stage.LEFT, now.layout(), next));
+        if (now.isMain() && !left.isMain()) {
+            // Only the row moves, and the other group's floor may be lower.
+            changeLeaderEpoch(_ -> leaderEpochs.floor());
+        }
+        return left;
+    }
+
+    /** Stores a higher leader epoch for the database's topics, if it has any. */
+    private void changeLeaderEpoch(IntUnaryOperator lowest) {
+        TopicTotals before = keys.databases().topics.totals(database);
+        if (before.equals(TopicTotals.NONE)) {
+            return;
+        }
+        TopicTotals after = before.withEpochAtLeast(lowest.applyAsInt(before.epoch()));
+        if (!after.equals(before)) {
+            Bytes key = GroupTopics.Rows.keyOf(TopicSummary.TOTALS.tag());
+            keys.atToChange(database, HiddenKeyspace.NUMBER)
+                    .put(key, HiddenKeys.slotOf(key, TopicSummary.TOTALS.codec().encode(after), version));
+        }
     }
 
     /** Starts receiving keys, without serving them yet. */
@@ -162,6 +192,7 @@ public final class MoveSteps {
         keys.effects().usersChanged(database);
         storage.startServing(database, keys.wallSecond(nowMillis));
         keys.residency().arrived(database);
+        leaderEpochs.observe(keys.databases().topics.totals(database).epoch());
         KeyOwnership serving = put(now.at(Stage.SETTLED, next, next));
         if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
             // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.

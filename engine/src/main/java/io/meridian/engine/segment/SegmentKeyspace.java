@@ -4,11 +4,17 @@ package io.meridian.engine.segment;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.ordered.HiddenKeyspace;
 
-/** A database's hidden keys, with the effects of a change to its topics. Only a mutation may call these methods. */
+/** A database's hidden keys, with what else its topics need. A query may call only {@link #epochFloor}. */
 public interface SegmentKeyspace extends HiddenKeyspace {
     /** Has the store write a batch at the end of a segment. This cannot be undone. */
     void append(Segment before, BatchHeader header, Bytes records);
 
     /** Wakes the consumers that wait for a topic. */
     void topicChanged(long topic);
+
+    /** The lowest leader epoch of all databases of the group. */
+    int epochFloor();
+
+    /** Takes a leader epoch that is above this one, and that no history of the database has had. */
+    int nextEpoch(int current);
 }

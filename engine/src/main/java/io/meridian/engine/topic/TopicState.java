@@ -107,7 +107,19 @@ public final class TopicState {
     }
 
     public TopicTotals totals() {
-        return tables.find(TopicSummary.TOTALS, Key.ROOT).orElse(TopicTotals.NONE);
+        return tables.find(TopicSummary.TOTALS, Key.ROOT)
+                .orElse(TopicTotals.NONE)
+                .withEpochAtLeast(keys.epochFloor());
+    }
+
+    /**
+     * Starts a new leader epoch, by which consumers notice that offsets may be used again. Does nothing in a database
+     * that has never had a topic.
+     */
+    public void raiseEpoch() {
+        if (tables.find(TopicSummary.TOTALS, Key.ROOT).isPresent()) {
+            changeTotals(totals -> totals.withEpochAtLeast(keys.nextEpoch(totals.epoch())));
+        }
     }
 
     public void changeTotals(UnaryOperator<TopicTotals> change) {

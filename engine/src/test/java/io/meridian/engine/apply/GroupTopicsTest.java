@@ -162,7 +162,7 @@ class GroupTopicsTest {
         assertThat(state.topics().segmentsVersion()).isGreaterThan(version);
     }
 
-    private static long adopt(TestTopics group, String name, Layout layout) {
+    static long adopt(TestTopics group, String name, Layout layout) {
         KeyOwnership now = send(group, MoveCommands.line(Step.ADOPT, name, 0, layout));
         while (now.stage() != KeyOwnership.Stage.SETTLED) {
             now = send(group, MoveCommands.line(Step.SWEEP, name, now.revision(), layout));
@@ -170,13 +170,13 @@ class GroupTopicsTest {
         return now.revision();
     }
 
-    private static long receive(TestTopics group, long revision, OutboundKeys.Batch batch) {
+    static long receive(TestTopics group, long revision, OutboundKeys.Batch batch) {
         ByteWriter out = new ByteWriter(256);
         batch.writeTo(out);
         return send(group, MoveCommands.line(revision, out.toBytes(), true)).revision();
     }
 
-    private static KeyOwnership send(TestTopics group, Args line) {
+    static KeyOwnership send(TestTopics group, Args line) {
         return KeyOwnership.decoded(((Reply.Bulk) group.redis.reply(line.bytesFrom(0))).bytes());
     }
 

@@ -2,6 +2,8 @@
 package io.meridian.store.leader;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.StoreContext;
@@ -20,7 +22,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,7 @@ public final class Leadership implements Applier.Listener {
     private final ReadIndexes readIndexes;
     private final Freshness freshness;
     private final ApplyProgress progress;
+    private final LongSupplier epoch;
     private final Timekeeper timekeeper;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile String leader = "";
@@ -53,7 +58,8 @@ public final class Leadership implements Applier.Listener {
             Batcher batcher,
             ReadIndexes readIndexes,
             Freshness freshness,
-            ApplyProgress progress) {
+            ApplyProgress progress,
+            LongSupplier epoch) {
         this.context = context;
         this.group = raft.configuration().desired().group();
         this.state = state;
@@ -62,6 +68,7 @@ public final class Leadership implements Applier.Listener {
         this.readIndexes = readIndexes;
         this.freshness = freshness;
         this.progress = progress;
+        this.epoch = epoch;
         this.timekeeper = new Timekeeper(
                 context.clock(),
                 clock,
@@ -141,7 +148,7 @@ public final class Leadership implements Applier.Listener {
 
     private void startLeading(long term) {
         LOG.info("node {} leads group {} in term {}", context.node(), group, term);
-        batcher.lead(term, state.incarnation() == 0 ? genesis() : null);
+        batcher.lead(term, firstSection());
         setLeader(context.node());
         readIndexes.confirm();
         // JRaft's own first entry of the term never reaches the applier, and reads may be waiting for it.
@@ -152,9 +159,16 @@ public final class Leadership implements Applier.Listener {
         }
     }
 
-    private Section.Genesis genesis() {
-        RandomGenerator random = context.random();
-        return new Section.Genesis(random.nextLong(), random.nextLong(1, Long.MAX_VALUE));
+    /** What must be applied before any write; null if there is nothing. */
+    private @Nullable Section firstSection() {
+        if (state.incarnation() == 0) {
+            RandomGenerator random = context.random();
+            return new Section.Genesis(random.nextLong(), random.nextLong(1, Long.MAX_VALUE));
+        }
+        long number = epoch.getAsLong();
+        boolean isUnrecorded =
+                state.groupLevel() >= FeatureLevels.LEVEL_3 && state.readCounters(GroupState::epoch) != number;
+        return isUnrecorded ? new Section.Epoch(number) : null;
     }
 
     @Override

@@ -80,11 +80,11 @@ public final class Batcher {
     // Sections that the next entry carries before its batches, and actions to run after that entry.
     private final Set<Section> sections = new LinkedHashSet<>();
     private List<Consumer<Boolean>> afterSections = new ArrayList<>();
-    // The group's first entry, pending or in flight. Nothing else may be proposed until it is applied.
-    private @Nullable Section genesis;
+    // The entry that starts the group or its epoch, pending or in flight. Nothing else is proposed until it is applied.
+    private @Nullable Section opening;
     // A first entry that failed. It is proposed again before anything else.
-    private @Nullable Section failedGenesis;
-    private @Nullable Proposal genesisInFlight;
+    private @Nullable Section failedOpening;
+    private @Nullable Proposal openingInFlight;
     // An eviction entry failed, so nothing is proposed until the next tick.
     private boolean hasEvictionFailed;
     private boolean proposing;
@@ -97,6 +97,7 @@ public final class Batcher {
 
     // Written under the lock.
     private volatile long term = NOT_LEADING;
+    private volatile boolean isStartingEpoch;
 
     public Batcher(
             StoreTuning tuning,
@@ -141,14 +142,20 @@ public final class Batcher {
         }
     }
 
-    /** Starts leading in a term. {@code first} is the group's first entry; null if the group already has one. */
-    public void lead(long newTerm, Section.@Nullable Genesis first) {
+    /** Whether the state does not yet reflect the failover after which this replica leads. */
+    public boolean isStartingEpoch() {
+        return isStartingEpoch;
+    }
+
+    /** Starts leading in a term. {@code first} starts the group or its epoch; null if the log already has that. */
+    public void lead(long newTerm, @Nullable Section first) {
         lock.lock();
         try {
+            isStartingEpoch = first instanceof Section.Epoch;
             term = newTerm;
             paused = false;
-            genesis = first;
-            failedGenesis = null;
+            opening = first;
+            failedOpening = null;
             hasEvictionFailed = false;
         } finally {
             lock.unlock();
@@ -163,8 +170,9 @@ public final class Batcher {
         lock.lock();
         try {
             term = NOT_LEADING;
-            genesis = null;
-            failedGenesis = null;
+            isStartingEpoch = false;
+            opening = null;
+            failedOpening = null;
             sections.clear();
             dropped = admission.dropAll();
             actions = afterSections;
@@ -347,8 +355,8 @@ public final class Batcher {
     private boolean canPropose() {
         return term != NOT_LEADING
                 && !paused
-                && genesisInFlight == null
-                && failedGenesis == null
+                && openingInFlight == null
+                && failedOpening == null
                 && !hasEvictionFailed
                 && (inFlight.isEmpty() || isWorthAnotherEntry());
     }
@@ -357,7 +365,7 @@ public final class Batcher {
     private long lingerNanos() {
         PendingBatch first = admission.first();
         boolean isLinger = inFlight.isEmpty()
-                && genesis == null
+                && opening == null
                 && first != null
                 && !first.isReadOnly()
                 && 2 * admission.queuedCommands() <= CommandBatch.COMMANDS_MAX
@@ -392,10 +400,10 @@ public final class Batcher {
 
     /** Takes the next entry's content and marks it in flight; null if nothing needs an entry. */
     private @Nullable Proposal take(Work work) {
-        if (genesis != null) {
-            genesisInFlight = putInFlight(new Proposal(this, List.of(genesis)));
-            genesis = null;
-            return genesisInFlight;
+        if (opening != null) {
+            openingInFlight = putInFlight(new Proposal(this, List.of(opening)));
+            opening = null;
+            return openingInFlight;
         }
         Proposal proposal = new Proposal(this, sections.isEmpty() ? List.of() : List.copyOf(sections));
         PendingBatch first = admission.first();
@@ -447,6 +455,9 @@ public final class Batcher {
         boolean isLast;
         lock.lock();
         try {
+            if (proposal == openingInFlight) {
+                isStartingEpoch = false;
+            }
             remove(proposal);
             linger.completed(proposal.commands, admission.queuedCommands(), nanos, now);
             isAwaitedElsewhere |= proposal.hasForwarded;
@@ -481,10 +492,10 @@ public final class Batcher {
         List<PendingBatch> overtaking;
         lock.lock();
         try {
-            if (proposal == genesisInFlight && term != NOT_LEADING) {
+            if (proposal == openingInFlight && term != NOT_LEADING) {
                 // Retried on the next tick: an entry that fails immediately, as on a closing node, would otherwise loop
                 // forever.
-                failedGenesis = proposal.sections.getFirst();
+                failedOpening = proposal.sections.getFirst();
             }
             // Likewise for an eviction entry: the batch that needs it is still at the head of the queue.
             hasEvictionFailed |= proposal.evictsFor != null;
@@ -518,12 +529,12 @@ public final class Batcher {
         boolean shouldRetry;
         lock.lock();
         try {
-            shouldRetry = failedGenesis != null || hasEvictionFailed;
+            shouldRetry = failedOpening != null || hasEvictionFailed;
             hasEvictionFailed = false;
-            if (failedGenesis != null) {
-                // A second Genesis has no effect, in case the first one is applied after all.
-                genesis = failedGenesis;
-                failedGenesis = null;
+            if (failedOpening != null) {
+                // A repetition has no effect, in case the first one is applied after all.
+                opening = failedOpening;
+                failedOpening = null;
             }
             for (Proposal proposal : inFlight) {
                 if (now - proposal.proposedNanos > tuning.entryDeadlineMillis() * 1_000_000 && proposal.claim()) {
@@ -540,8 +551,8 @@ public final class Batcher {
     }
 
     private void remove(Proposal proposal) {
-        if (proposal == genesisInFlight) {
-            genesisInFlight = null;
+        if (proposal == openingInFlight) {
+            openingInFlight = null;
         }
         boolean found;
         if (inFlight.peekFirst() == proposal) {

@@ -89,6 +89,14 @@ public final class ReadQuorum implements ReadIndexes.Raft {
                     context);
             return;
         }
+        if (batcher.isStartingEpoch()) {
+            // A consumer would find its offset out of range, and reset it, instead of detecting the truncation.
+            closure.run(
+                    new Status(-1, "the new leader has yet to record the failover"),
+                    ReadIndexClosure.INVALID_LOG_INDEX,
+                    context);
+            return;
+        }
         TermQuorum<PeerId> now = term < 0 ? null : termsOf(term);
         if (now == null || now.isAlone()) {
             // JRaft asks this replica's leader, or no one if this is the sole voter.

@@ -6,6 +6,7 @@ import io.meridian.engine.codec.Codec;
 import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicExtension;
@@ -32,6 +33,9 @@ public final class TopicOperations {
             Stream.<List<Class<?>>>of(
                     // Producing and consuming.
                     List.of(Append.class, ReadPartitions.class),
+
+                    // Failovers and restores.
+                    List.of(RaiseEpoch.class),
 
                     // Administration and retention.
                     List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),

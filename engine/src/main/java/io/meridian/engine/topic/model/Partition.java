@@ -11,10 +11,13 @@ import java.util.stream.Stream;
  * @param endOffset the offset of the next record, which is also the high watermark
  * @param bytes the total length of its segments
  * @param appendMillis when its last batch was stored
- * @param epochs the leader epochs in which it has received records, oldest first
+ * @param epochs the last leader epochs in which it has received records, oldest first
  */
 public record Partition(long startOffset, long endOffset, long bytes, long appendMillis, List<EpochStart> epochs) {
     public static final Partition EMPTY = new Partition(0, 0, 0, 0, List.of());
+
+    /** A consumer that has missed more failovers and restores than this may not detect a truncation. */
+    public static final int EPOCHS_MAX = 32;
 
     /** The offset of the first record of a leader epoch. */
     public record EpochStart(int epoch, long offset) {}
@@ -25,6 +28,7 @@ public record Partition(long startOffset, long endOffset, long bytes, long appen
         List<EpochStart> all = isKnown
                 ? epochs
                 : Stream.concat(epochs.stream(), Stream.of(new EpochStart(epoch, endOffset)))
+                        .skip(epochs.size() == EPOCHS_MAX ? 1 : 0)
                         .toList();
         return new Partition(startOffset, batch.endOffset(), bytes + batch.totalBytes(), nowMillis, all);
     }

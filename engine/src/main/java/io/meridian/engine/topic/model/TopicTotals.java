@@ -5,7 +5,7 @@ package io.meridian.engine.topic.model;
  * The counters of all topics of a database.
  *
  * @param epoch the leader epoch of all partitions. Elections do not change it: it rises only where offsets may be used
- *     again, after a failover or a restore
+ *     again, after a failover or a restore. The stored one may be below the group's floor, which then applies
  * @param lastNumber the last number that a topic, a segment or a producer has got
  * @param producers the rows of idempotent producers, of which each has one per partition
  */
@@ -13,8 +13,10 @@ public record TopicTotals(
         int epoch, long lastNumber, int topics, int partitions, int producers, int segments, long diskBytes) {
     public static final TopicTotals NONE = new TopicTotals(0, 0, 0, 0, 0, 0, 0);
 
-    public TopicTotals withEpoch(int higher) {
-        return new TopicTotals(higher, lastNumber, topics, partitions, producers, segments, diskBytes);
+    public TopicTotals withEpochAtLeast(int lowest) {
+        return lowest <= epoch
+                ? this
+                : new TopicTotals(lowest, lastNumber, topics, partitions, producers, segments, diskBytes);
     }
 
     public TopicTotals withNextNumber() {

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+/** See {@link TopicState#raiseEpoch}. Returns the database's leader epoch afterwards. */
+public record RaiseEpoch() implements TopicOperation.Removal<Integer> {
+    @Override
+    public Integer run(TopicState state) {
+        state.raiseEpoch();
+        return state.totals().epoch();
+    }
+}
