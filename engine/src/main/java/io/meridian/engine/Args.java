@@ -94,7 +94,7 @@ public final class Args {
 
     /**
      * Attaches data from the receiving node, which travels with the command: the caller's ACL rights, the configured
-     * users, the queue's quotas, or a layout generation.
+     * users, the quotas of the queue or of topics, or a layout generation.
      *
      * @param attachment its array must not change
      */

@@ -49,6 +49,8 @@ public class ReadExecution implements Execution {
             FailureKind.CROSSREGION.failure("Script attempted to access keys that have another home");
     private static final Reply.Failure QUEUE_ELSEWHERE = FailureKind.CROSSREGION.failure(
             "Script attempted to use the queue, which is in the database's main group, but its keys have another home");
+    private static final Reply.Failure TOPICS_ELSEWHERE = FailureKind.CROSSREGION.failure(
+            "Script attempted to use a topic, which is in the database's main group, but its keys have another home");
     private static final String WITH_ONLY_KEYS = " in Lua scripts when 'allow-key-locking' flag is set";
 
     /** The approximate overhead of a small key and its value. */
@@ -194,9 +196,10 @@ public class ReadExecution implements Execution {
                     .filter(known -> known.spec().accepts(line.count(), keys.featureLevel()))
                     .orElseThrow(() -> new CommandException(NOT_IMPORTED));
             Spec spec = command.spec();
-            // An imported message would escape the node's queue settings.
+            // An imported message or record would escape the node's settings.
             if (spec.family() == Family.MERIDIAN
                     || spec.family() == Family.QUEUE
+                    || spec.family() == Family.TOPIC
                     || spec.has(Flag.ADMIN)
                     || spec.has(Flag.RUNS_COMMANDS)) {
                 return NOT_IMPORTED;
@@ -257,7 +260,12 @@ public class ReadExecution implements Execution {
         }
         KeyOwnership partial = keys.partialOwnership();
         if (partial != null && !RequestPolicy.isServed(partial, command.spec(), line)) {
-            Reply.Failure elsewhere = command.spec().has(Flag.USES_HIDDEN_KEYS) ? QUEUE_ELSEWHERE : CROSS_GROUP;
+            Reply.Failure elsewhere =
+                    switch (command.spec().family()) {
+                        case QUEUE -> QUEUE_ELSEWHERE;
+                        case TOPIC -> TOPICS_ELSEWHERE;
+                        default -> CROSS_GROUP;
+                    };
             throw new CommandException(partial.servesAny() ? elsewhere : Errors.KEYS_MOVING);
         }
         return command;

@@ -33,7 +33,9 @@ public enum Family {
     /** Meridian's own commands: consistency levels, session tokens, digests. */
     MERIDIAN(AclCategory.CONNECTION),
     /** Meridian's message queue. It has no category, so that ACL CAT lists the same ones as Redis. */
-    QUEUE();
+    QUEUE(),
+    /** Meridian's topics. Their rights are those of streams, also for Kafka clients. */
+    TOPIC(AclCategory.STREAM);
 
     private final Optional<AclCategory> category;
 

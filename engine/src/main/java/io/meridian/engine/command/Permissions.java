@@ -213,7 +213,9 @@ public final class Permissions {
             return denied(Reason.KEY, Bytes.of("*"));
         }
         if (!selector.allKeys) {
-            Bytes key = deniedKey(selector, spec, args);
+            Bytes key = spec.family() == Family.TOPIC
+                    ? deniedTopicKey(selector, spec, args)
+                    : deniedKey(selector, spec, args);
             if (key != null) {
                 return denied(Reason.KEY, key);
             }
@@ -229,6 +231,15 @@ public final class Permissions {
 
     private Denial denied(Reason reason, Bytes what) {
         return new Denial(reason, user, what.copy());
+    }
+
+    /** A command that writes to a topic names it first, and needs write access to the key {@code topic:<name>}. */
+    private static @Nullable Bytes deniedTopicKey(CompiledSelector selector, Spec spec, Args args) {
+        if (!spec.has(Flag.WRITE)) {
+            return null;
+        }
+        Bytes key = Bytes.of("topic:" + args.textAt(1));
+        return allows(selector, key, false, true) ? null : key;
     }
 
     private static @Nullable Bytes deniedKey(CompiledSelector selector, Spec spec, Args args) {

@@ -161,13 +161,18 @@ public final class Spec {
 
     /** Whether the command itself can grow the data. False for scripts, whose commands are checked individually. */
     public boolean mayAddData() {
-        boolean changesKeys = !keys().isEmpty() || family() == Family.QUEUE;
+        boolean changesKeys = !keys().isEmpty() || family() == Family.QUEUE || family() == Family.TOPIC;
         return !addsNothing && changesKeys && family() != Family.SCRIPTING && !has(Flag.COUNTS_SUBSCRIBERS);
     }
 
     /** Whether the receiving node attaches the quotas of the database's queue to the command. */
     public boolean needsQueueLimits() {
         return family() == Family.QUEUE && has(Flag.WRITE);
+    }
+
+    /** Whether the receiving node attaches the settings of the database's topics to the command. */
+    public boolean needsTopicPolicy() {
+        return family() == Family.TOPIC && has(Flag.WRITE) && !addsNothing;
     }
 
     /** The keyspace event for the keys that the command changes, unless it sets another one while running. */

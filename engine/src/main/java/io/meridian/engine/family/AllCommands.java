@@ -54,6 +54,7 @@ import io.meridian.engine.family.stream.StreamCommands;
 import io.meridian.engine.family.stream.StreamValue;
 import io.meridian.engine.family.stream.XinfoCommands;
 import io.meridian.engine.family.string.StringCommands;
+import io.meridian.engine.family.topic.TopicClientCommands;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.family.zset.BlockingSortedSetCommands;
 import io.meridian.engine.family.zset.SortedSetCommands;
@@ -111,6 +112,7 @@ public final class AllCommands {
                             QueueCommands.ALL, //
                             QueueClientCommands.ALL, //
                             TopicCommands.ALL, //
+                            TopicClientCommands.ALL, //
                             SubscriberCommands.ALL, //
                             ScriptCommands.commands(AllCommands::table), //
                             FunctionCommands.commands(AllCommands::table), //

@@ -62,6 +62,8 @@ public final class CallRecorder implements Execution.Observer {
         }
         if (command.needsQueueLimits()) {
             line.attach(request.queueLimits());
+        } else if (command.needsTopicPolicy()) {
+            line.attach(request.topicPolicy());
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Needs feature level 2.
  *
  * <pre>
- * attachment = 0:u8 0:u8 flags:u8 position:varint rights:bytes queueLimits:bytes?
+ * attachment = 0:u8 0:u8 flags:u8 position:varint rights:bytes queueLimits:bytes? topicPolicy:bytes?
  * </pre>
  *
  * Encoded rights never start with two zeros, which would mean a user with no name and no selector.
@@ -22,20 +22,29 @@ import java.util.Optional;
  * @param isQueueOff whether the script may not use the queue. Versions that ignore it do not know its commands
  * @param queueLimits the encoded quotas for the messages that the script publishes, or empty. They need feature
  *     level 3
+ * @param topicPolicy the attachment for the records that the script adds to topics, or empty; likewise
  */
 public record ReportRequest(
-        boolean wantsKeys, boolean wantsLines, long position, boolean isQueueOff, Bytes queueLimits) {
+        boolean wantsKeys,
+        boolean wantsLines,
+        long position,
+        boolean isQueueOff,
+        Bytes queueLimits,
+        Bytes topicPolicy) {
     private static final int PREFIX_BYTES = 2;
     private static final int KEYS = 1;
     private static final int LINES = 2;
     private static final int QUEUE_OFF = 4;
     private static final int QUEUE_LIMITS = 8;
+    private static final int TOPIC_POLICY = 16;
     // What most read-only scripts carry: a request for the call counts alone, from a user who may do everything.
-    private static final Bytes COUNTS_ONLY = new ReportRequest(false, false, 0, false, Bytes.EMPTY).encode(Bytes.EMPTY);
+    private static final Bytes COUNTS_ONLY =
+            new ReportRequest(false, false, 0, false, Bytes.EMPTY, Bytes.EMPTY).encode(Bytes.EMPTY);
 
     /** Encodes this request together with the caller's rights. */
     public Bytes attachment(Bytes rights) {
-        return wantsKeys || wantsLines || position != 0 || isQueueOff || !queueLimits.isEmpty() || !rights.isEmpty()
+        boolean hasSettings = isQueueOff || !queueLimits.isEmpty() || !topicPolicy.isEmpty();
+        return wantsKeys || wantsLines || position != 0 || hasSettings || !rights.isEmpty()
                 ? encode(rights)
                 : COUNTS_ONLY;
     }
@@ -47,11 +56,15 @@ public record ReportRequest(
         out.u8((wantsKeys ? KEYS : 0)
                 | (wantsLines ? LINES : 0)
                 | (isQueueOff ? QUEUE_OFF : 0)
-                | (queueLimits.isEmpty() ? 0 : QUEUE_LIMITS));
+                | (queueLimits.isEmpty() ? 0 : QUEUE_LIMITS)
+                | (topicPolicy.isEmpty() ? 0 : TOPIC_POLICY));
         out.varint(position);
         out.bytes(rights);
         if (!queueLimits.isEmpty()) {
             out.bytes(queueLimits);
+        }
+        if (!topicPolicy.isEmpty()) {
+            out.bytes(topicPolicy);
         }
         return out.toBytes();
     }
@@ -83,7 +96,13 @@ public record ReportRequest(
         long position = in.varint();
         var _ = in.take(in.count()); // the rights
         Bytes queueLimits = (flags & QUEUE_LIMITS) != 0 ? in.bytes() : Bytes.EMPTY;
+        Bytes topicPolicy = (flags & TOPIC_POLICY) != 0 ? in.bytes() : Bytes.EMPTY;
         return new ReportRequest(
-                (flags & KEYS) != 0, (flags & LINES) != 0, position, (flags & QUEUE_OFF) != 0, queueLimits);
+                (flags & KEYS) != 0,
+                (flags & LINES) != 0,
+                position,
+                (flags & QUEUE_OFF) != 0,
+                queueLimits,
+                topicPolicy);
     }
 }

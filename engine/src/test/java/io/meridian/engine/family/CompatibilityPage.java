@@ -154,6 +154,7 @@ final class CompatibilityPage {
             case SCRIPTING -> "Scripts and functions";
             case MERIDIAN -> "Meridian extensions";
             case QUEUE -> "Message queue";
+            case TOPIC -> "Topics";
         };
     }
 

@@ -11,6 +11,7 @@ import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientContext;
 import io.meridian.router.common.Loop;
@@ -51,6 +52,9 @@ public final class ClientQuota {
     // The queue's quotas as they were last encoded.
     private Optional<QueueLimits> queueLimits = Optional.empty();
     private Bytes encodedQueueLimits = Bytes.EMPTY;
+    // The same for the settings of topics.
+    private CommandPolicy topicPolicy = CommandPolicy.DEFAULT;
+    private Bytes encodedTopicPolicy = topicPolicy.attachment();
 
     public ClientQuota(ClientContext client, Quotas quotas, LoopTraffic loopTraffic) {
         this.context = client.node();
@@ -108,6 +112,16 @@ public final class ClientQuota {
                     current.map(Codec.of(QueueLimits.class)::encode).orElse(Bytes.EMPTY);
         }
         return encodedQueueLimits;
+    }
+
+    /** Like {@link #queueLimits}, for a command that may add a record to a topic. */
+    public Bytes topicPolicy() {
+        CommandPolicy current = quotas.topicPolicyOf(database);
+        if (!current.equals(topicPolicy)) {
+            topicPolicy = current;
+            encodedTopicPolicy = current.attachment();
+        }
+        return encodedTopicPolicy;
     }
 
     /** The maximum reply size under the database's quota. */

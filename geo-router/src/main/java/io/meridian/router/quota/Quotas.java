@@ -2,6 +2,7 @@
 package io.meridian.router.quota;
 
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.router.budget.TimeBudgets;
@@ -24,6 +25,7 @@ public final class Quotas {
     private final Map<Integer, Integer> throttles = new ConcurrentHashMap<>();
     private volatile boolean servesQueue = true;
     private volatile Function<Database, QueueLimits> queueLimits = _ -> QueueLimits.INITIAL;
+    private volatile Function<Database, CommandPolicy> topicPolicies = _ -> CommandPolicy.DEFAULT;
     private volatile ObjIntConsumer<DatabaseQuota> whenCreated = (_, _) -> {};
 
     public Quotas(NodeContext context, Catalog catalog, TimeBudgets timeBudgets) {
@@ -87,6 +89,15 @@ public final class Quotas {
     /** The current quotas of a database's queue; empty if the database was removed. */
     Optional<QueueLimits> queueLimitsOf(int database) {
         return catalog.find(database).map(queueLimits);
+    }
+
+    /** Sets the source of the topics' settings. It is called on the event loops, for each script and record. */
+    public void limitTopics(Function<Database, CommandPolicy> source) {
+        topicPolicies = source;
+    }
+
+    CommandPolicy topicPolicyOf(int database) {
+        return catalog.find(database).map(topicPolicies).orElse(CommandPolicy.DEFAULT);
     }
 
     /** Drops the quota of a database that is no longer active. */

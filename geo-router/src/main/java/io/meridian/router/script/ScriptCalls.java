@@ -86,10 +86,14 @@ public final class ScriptCalls {
         }
         boolean wantsKeys = tracking.cachesReads();
         long position = wantsKeys ? tracking.scriptReads().open() : 0;
-        Bytes queueLimits =
-                command.has(Flag.WRITE) && areAllGroupsAt(FeatureLevels.LEVEL_3) ? quota.queueLimits() : Bytes.EMPTY;
+        boolean needsQuotas = command.has(Flag.WRITE) && areAllGroupsAt(FeatureLevels.LEVEL_3);
         return new ReportRequest(
-                        wantsKeys, monitors.isMonitored(clientState), position, !quota.servesQueue(), queueLimits)
+                        wantsKeys,
+                        monitors.isMonitored(clientState),
+                        position,
+                        !quota.servesQueue(),
+                        needsQuotas ? quota.queueLimits() : Bytes.EMPTY,
+                        needsQuotas ? quota.topicPolicy() : Bytes.EMPTY)
                 .attachment(rights);
     }
 

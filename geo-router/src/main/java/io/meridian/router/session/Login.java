@@ -401,8 +401,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
     }
 
     /**
-     * Adds what replicas need to a command: the caller's permissions for a script, the queue's quotas for a script or
-     * a message, and the configured users and password digests for an ACL command.
+     * Adds what replicas need to a command: the caller's permissions for a script, the quotas for a script, a
+     * message or a record, and the configured users and password digests for an ACL command.
      */
     @Override
     public Args prepared(Command command, Args args) {
@@ -411,8 +411,8 @@ public final class Login implements Session.Authentication, Multi.Guard {
         if (now != null && spec.has(Flag.NEEDS_CONFIGURED_USERS)) {
             return credentials.withoutPasswords(spec, args, now.databaseId());
         }
-        if (now != null && (spec.has(Flag.RUNS_COMMANDS) || spec.needsQueueLimits())) {
-            Bytes attachment = spec.needsQueueLimits() ? quota.queueLimits() : scripts.attachment(spec, now.rights());
+        if (now != null && (spec.has(Flag.RUNS_COMMANDS) || spec.needsQueueLimits() || spec.needsTopicPolicy())) {
+            Bytes attachment = attachmentOf(spec, now);
             if (!attachment.equals(args.attached())) {
                 Args limited = args.retained();
                 limited.attach(attachment);
@@ -420,6 +420,13 @@ public final class Login implements Session.Authentication, Multi.Guard {
             }
         }
         return args;
+    }
+
+    private Bytes attachmentOf(Spec command, Access caller) {
+        if (command.has(Flag.RUNS_COMMANDS)) {
+            return scripts.attachment(command, caller.rights());
+        }
+        return command.needsQueueLimits() ? quota.queueLimits() : quota.topicPolicy();
     }
 
     @Override

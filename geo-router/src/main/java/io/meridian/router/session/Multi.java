@@ -177,7 +177,7 @@ public final class Multi {
         /** Why the client may not run this command; empty if it may. */
         Optional<Denial> denial(Command command, Args args);
 
-        /** The command, with the current permissions and queue quotas attached if it needs them. */
+        /** The command, with the current permissions and quotas attached if it needs them. */
         Args prepared(Command command, Args args);
     }
 
@@ -191,7 +191,8 @@ public final class Multi {
             Optional<Denial> denial = guard.denial(command, queued.args());
             if (denial.isEmpty()
                     && !command.spec().has(Flag.RUNS_COMMANDS)
-                    && !command.spec().needsQueueLimits()) {
+                    && !command.spec().needsQueueLimits()
+                    && !command.spec().needsTopicPolicy()) {
                 return queued;
             }
             Args args = guard.prepared(command, queued.args());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.api;
 
+import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.engine.topic.model.TopicLimits;
 
 /**
@@ -11,4 +12,9 @@ import io.meridian.engine.topic.model.TopicLimits;
  */
 public record TopicPolicy(TopicLimits limits, boolean createsTopics, int defaultPartitions) {
     public static final TopicPolicy DEFAULT = new TopicPolicy(TopicLimits.DEFAULT, true, 1);
+
+    /** These settings as the TOPIC commands carry them. */
+    public CommandPolicy forCommands() {
+        return new CommandPolicy(limits, createsTopics ? defaultPartitions : 0);
+    }
 }

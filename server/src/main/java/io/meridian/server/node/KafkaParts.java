@@ -47,6 +47,8 @@ public final class KafkaParts implements AutoCloseable {
                 peer -> store.isConnected(peer.name()),
                 store.segments(),
                 config.kafka().policies());
+        router.quotas()
+                .limitTopics(database -> config.kafka().policies().of(database).forCommands());
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
         this.groups = GroupCoordinator.of(leaders);
