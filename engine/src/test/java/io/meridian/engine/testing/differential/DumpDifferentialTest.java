@@ -178,9 +178,9 @@ class DumpDifferentialTest {
     void randomValuesCanBeExchanged() {
         long seed = Long.getLong(Differential.SEED, System.nanoTime());
         Differential run = new Differential(redis, engine, seed, Families.ALL);
+        int exchanged = 0;
         for (int round = 0; round < 10; round++) {
             run.run(COMMANDS / 10);
-            int exchanged = 0;
             for (int number = 0; number < 4; number++) {
                 Bytes index = Bytes.of(Integer.toString(number));
                 redis.send(Bytes.of("SELECT"), index);
@@ -198,9 +198,10 @@ class DumpDifferentialTest {
                     exchanged++;
                 }
             }
-            assertThat(exchanged).isPositive();
             // Compares all keys.
             run.run(0);
         }
+        // A single round may end with no keys.
+        assertThat(exchanged).as("with -D%s=%d", Differential.SEED, seed).isPositive();
     }
 }
