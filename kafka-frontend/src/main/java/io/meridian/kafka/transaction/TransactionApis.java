@@ -10,6 +10,7 @@ import io.meridian.engine.topic.transaction.TransactionOperations.BeginTransacti
 import io.meridian.engine.topic.transaction.TransactionOperations.EndTransaction;
 import io.meridian.engine.topic.transaction.TransactionOperations.InitTransactions;
 import io.meridian.engine.topic.transaction.TransactionOperations.NewProducerId;
+import io.meridian.engine.topic.transaction.TransactionOperations.ReadTransactionNumber;
 import io.meridian.engine.topic.transaction.TransactionOperations.TopicPartitions;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaCall;
@@ -136,7 +137,9 @@ public final class TransactionApis {
     private static EndTxnResponseData end(KafkaCall call, EndTxnRequestData request) {
         requireId(call, request.transactionalId());
         ProducerEpoch producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
-        var _ = write(call, new EndTransaction(request.transactionalId(), producer, request.committed()));
+        // The number is stale only on a new connection to a lagging replica, and then the producer retries.
+        long number = call.session().read(new ReadTransactionNumber(request.transactionalId()));
+        var _ = write(call, new EndTransaction(request.transactionalId(), producer, number, request.committed()));
         return new EndTxnResponseData();
     }
 

@@ -7,10 +7,11 @@ import java.util.Optional;
 /**
  * The owner of a transactional id, and the state of its latest transaction.
  *
+ * @param number identifies the transaction within the database while it is open, and is 0 otherwise
  * @param dueMillis when the transaction times out if it is open, and otherwise when the id expires
  * @param bytes what the partitions and offsets of an open transaction count as
  */
-public record Transaction(Owner owner, Status status, long dueMillis, int bytes) {
+public record Transaction(Owner owner, Status status, long number, long dueMillis, int bytes) {
     /** By transactional id. */
     public static final Table<Transaction> TABLE = Table.of(150, Transaction.class);
 

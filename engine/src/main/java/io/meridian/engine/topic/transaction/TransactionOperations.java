@@ -6,6 +6,7 @@ import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.TopicError;
+import io.meridian.engine.topic.model.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,12 +41,12 @@ public final class TransactionOperations {
         }
     }
 
-    /** Starts a transaction, unless one is open. Returns when it times out. */
+    /** Starts a transaction, unless one is open. Returns its number. */
     public record BeginTransaction(String transactionalId, ProducerEpoch producer)
             implements TopicOperation.Removal<Long> {
         @Override
         public Long run(TopicState state) {
-            return new Transactions(state).begin(transactionalId, producer).dueMillis();
+            return new Transactions(state).begin(transactionalId, producer).number();
         }
     }
 
@@ -85,12 +86,28 @@ public final class TransactionOperations {
         }
     }
 
-    /** Writes a transaction's markers, and commits or drops its offsets. Returns whether it was still open. */
-    public record EndTransaction(String transactionalId, ProducerEpoch producer, boolean isCommit)
+    /** Returns the {@link Transaction#number} of a transactional id, or 0 if the id is unknown. */
+    public record ReadTransactionNumber(String transactionalId) implements TopicOperation.Read<Long> {
+        @Override
+        public Long run(TopicState state) {
+            return new TransactionalIds(state)
+                    .find(transactionalId)
+                    .map(Transaction::number)
+                    .orElse(0L);
+        }
+    }
+
+    /**
+     * Writes a transaction's markers, and commits or drops its offsets. Returns whether it was still open.
+     *
+     * @param number of the transaction when the request arrived. The producer retries a write whose outcome is unknown,
+     *     and if the first one is applied late, it must not end the next transaction
+     */
+    public record EndTransaction(String transactionalId, ProducerEpoch producer, long number, boolean isCommit)
             implements TopicOperation.Removal<Boolean> {
         @Override
         public Boolean run(TopicState state) {
-            return new Transactions(state).end(transactionalId, producer, isCommit);
+            return new Transactions(state).end(transactionalId, producer, number, isCommit);
         }
     }
 }

@@ -97,7 +97,7 @@ final class Transactions {
     }
 
     private void saveIdle(String id, Owner owner, Status status) {
-        ids.save(id, new Transaction(owner, status, state.nowMillis() + IDLE_MILLIS_MAX, 0));
+        ids.save(id, new Transaction(owner, status, 0, state.nowMillis() + IDLE_MILLIS_MAX, 0));
     }
 
     /** Starts a transaction, unless one is open. */
@@ -110,7 +110,8 @@ final class Transactions {
             throw TopicError.POLICY_VIOLATION.because("the database already has " + OPEN_MAX + " open transactions");
         }
         Owner owner = known.owner();
-        Transaction begun = new Transaction(owner, Status.OPEN, state.nowMillis() + owner.timeoutMillis(), 0);
+        Transaction begun =
+                new Transaction(owner, Status.OPEN, state.nextNumber(), state.nowMillis() + owner.timeoutMillis(), 0);
         ids.save(id, begun);
         return begun;
     }
@@ -143,14 +144,18 @@ final class Transactions {
         if (growth > 0 && (state.isOverdrawn() || ids.totals().bytes() + growth > TOTAL_BYTES_MAX)) {
             throw TopicError.POLICY_VIOLATION.because("the database has no room for larger transactions");
         }
-        ids.save(id, new Transaction(open.owner(), Status.OPEN, open.dueMillis(), open.bytes() + growth));
+        ids.save(
+                id, new Transaction(open.owner(), Status.OPEN, open.number(), open.dueMillis(), open.bytes() + growth));
     }
 
     /** Returns whether the transaction was open. Repeating its outcome is not an error. */
-    boolean end(String id, ProducerEpoch producer, boolean isCommit) {
+    boolean end(String id, ProducerEpoch producer, long number, boolean isCommit) {
         Transaction known = ownedBy(id, producer);
         Status outcome = isCommit ? Status.COMMITTED : Status.ABORTED;
         if (known.isOpen()) {
+            if (known.number() != number) {
+                throw TopicError.CONCURRENT_TRANSACTIONS.because("the request may be meant for an earlier transaction");
+            }
             finish(producer, isCommit);
             saveIdle(id, known.owner(), outcome);
         } else if (known.status() != outcome) {
