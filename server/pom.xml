@@ -159,6 +159,19 @@
       <artifactId>redisson</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Its other dependencies are here already, or serve only its own tests. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For the audit log. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
