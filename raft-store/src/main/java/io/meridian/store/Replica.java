@@ -468,7 +468,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** This replica as the source of backups. */
     public ReplicaSource source() {
-        return new ReplicaSource(this, state, parts.snapshots, raft, folder, context.disk(), context.clock());
+        return new ReplicaSource(this, state, parts.snapshots, raft, folder, context);
     }
 
     /** Starts a walk over a database; empty while an entry is being applied or another walk is open. */

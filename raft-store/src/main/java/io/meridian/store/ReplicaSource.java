@@ -4,15 +4,21 @@ package io.meridian.store;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Sleepers;
+import io.meridian.engine.segment.Segment;
+import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.backup.Position;
+import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.Source;
 import io.meridian.store.common.Membership;
+import io.meridian.store.common.StoreContext;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
 import io.meridian.store.logstorage.LogEntryCodec;
 import io.meridian.store.raft.RaftMember;
 import io.meridian.store.raft.SnapshotSchedule;
+import io.meridian.store.segment.NodeSegments;
+import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.sleep.SleepFolder;
 import io.meridian.store.snapshot.SnapshotFiles;
 import io.meridian.store.state.AppliedState;
@@ -27,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +62,7 @@ public final class ReplicaSource implements Source {
     private final RaftMember raft;
     private final ReplicaFolder folder;
     private final DiskSpace disk;
+    private final NodeSegments segments;
 
     ReplicaSource(
             Replica replica,
@@ -62,15 +70,15 @@ public final class ReplicaSource implements Source {
             SnapshotSchedule snapshots,
             RaftMember raft,
             ReplicaFolder folder,
-            DiskSpace disk,
-            NodeClock nodeClock) {
+            StoreContext context) {
         this.replica = replica;
         this.state = state;
         this.snapshots = snapshots;
         this.raft = raft;
         this.folder = folder;
-        this.disk = disk;
-        this.nodeClock = nodeClock;
+        this.disk = context.disk();
+        this.segments = context.segments();
+        this.nodeClock = context.clock();
     }
 
     @Override
@@ -127,6 +135,13 @@ public final class ReplicaSource implements Source {
     @Override
     public void retainLogAfter(long index) {
         snapshots.archivedUpTo(index);
+    }
+
+    @Override
+    public HeldSegments holdSegments() throws IOException {
+        SegmentFolder files = segments.folder(replica.group())
+                .orElseThrow(() -> new IOException("the replica on this node has been closed"));
+        return new ReplicaHeldSegments(replica.group(), files, segments, disk);
     }
 
     @Override
@@ -206,6 +221,7 @@ public final class ReplicaSource implements Source {
 
     private Saved withDigest(InputStream snapshot, Sleepers sleepers, long bytes, long snapshotIndex)
             throws IOException {
+        Map<Integer, List<Segment>> needed = state.read(RecoveredSegments::neededBy);
         AtomicLong millis = new AtomicLong();
         LongSupplier index = () -> {
             millis.set(agreedClockMillis());
@@ -231,7 +247,8 @@ public final class ReplicaSource implements Source {
                 new Position(digest.index(), term),
                 millis.get(),
                 digest.value().toString(),
-                sleepers);
+                sleepers,
+                needed);
     }
 
     /** The files of a snapshot's sleeping databases, which stay on the disk after those have changed. */

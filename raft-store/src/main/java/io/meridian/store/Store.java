@@ -29,6 +29,7 @@ import io.meridian.store.memory.WalkBudget;
 import io.meridian.store.peer.PeerChannels;
 import io.meridian.store.peer.PollChannels;
 import io.meridian.store.raft.RaftSettings;
+import io.meridian.store.raft.RestoredReplica;
 import io.meridian.store.segment.NodeSegments;
 import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.sleep.SleepScheduler;
@@ -241,6 +242,8 @@ public final class Store implements AutoCloseable {
         Replica replica = new Replica(
                 context, membership, folder, peerDisks, peerMemory, sleep, () -> NodeAgreedClock.micros(this));
         replica.members().setDesired(membership, preferredLeader);
+        RestoredReplica.adoptSegments(
+                folder, membership, context.transport().self().node());
         replica.parts().openFiles();
         try {
             replica.start();

@@ -12,6 +12,7 @@ import io.meridian.metadata.RegionId;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.store.backup.GroupFiles;
 import io.meridian.store.backup.ProgressListener;
+import io.meridian.store.backup.RecoveredSegments;
 import io.meridian.store.backup.RecoveredSleepers;
 import io.meridian.store.backup.Recovery;
 import io.meridian.store.backup.Target;
@@ -107,6 +108,43 @@ final class CheckedRecovery {
                 scratch);
     }
 
+    /**
+     * Adds the records of databases that have moved into a group since its backup, from the groups that they were in.
+     * Each of those is loaded beside the recovered state, one at a time.
+     */
+    void addMovedSegments(Recovery.Recovered recovered) throws IOException {
+        RecoveredSegments segments = recovered.segments();
+        Set<Integer> incomplete = segments.incomplete(recovered.state());
+        Set<String> sources = recovered.state().ownerships().entrySet().stream()
+                .filter(ownership -> incomplete.contains(ownership.getKey()))
+                .flatMap(ownership -> ownership.getValue().layout().fences().stream())
+                .map(Layout.Fence::group)
+                .filter(allGroups::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
+        long sinceMillis = recovered.backup().millis();
+        // A source may itself have received the database after its backup, so each round starts from earlier ones.
+        for (int round = 0; round < sources.size(); round++) {
+            long roundMillis = sinceMillis;
+            for (String source : sources) {
+                Set<Integer> lacking = segments.incomplete(recovered.state());
+                if (lacking.isEmpty()) {
+                    return;
+                }
+                Recovery.Moved wanted = new Recovery.Moved(
+                        lacking,
+                        roundMillis,
+                        recovered.millis(),
+                        selection.goal().incarnations());
+                Optional<RecoveredSegments> found =
+                        Recovery.movedSegments(filesOf(source), wanted, AllCommands.TABLE, progressOf(source), scratch);
+                if (found.isPresent()) {
+                    segments.add(found.get());
+                    sinceMillis = Math.min(sinceMillis, found.get().backupMillis());
+                }
+            }
+        }
+    }
+
     private Optional<Recovery.Chosen> chosenFor(String group) throws IOException {
         if (!chosen.containsKey(group)) {
             chosen.put(group, Recovery.chosenFor(filesOf(group), selection.goal()));
@@ -172,7 +210,8 @@ final class CheckedRecovery {
             if (recovered.damage().isPresent()) {
                 throw new UnusableException(recovered.damage().get());
             }
-            recovered.sleepers().checkAll(recovered.state(), progressOf(group));
+            addMovedSegments(recovered);
+            recovered.checkFiles(progressOf(group));
             moved.remember(group, recovered);
             if (wasMetadataGroup(group)) {
                 SavedCatalog.of(recovered.state()).requireBackups(this::chosenFor);

@@ -206,7 +206,8 @@ final class RegionRestore {
 
     private GroupRows.Row rehearse(String group) throws IOException, StoreException {
         return recovery.with(group, recovered -> {
-            recovered.sleepers().checkAll(recovered.state(), recovery.progressOf(group));
+            recovery.addMovedSegments(recovered);
+            recovered.checkFiles(recovery.progressOf(group));
             return GroupRows.Row.of(recovered);
         });
     }
@@ -219,11 +220,13 @@ final class RegionRestore {
     }
 
     private Unverified write(String group, Recovery.Recovered recovered) throws IOException, StoreException {
+        recovery.addMovedSegments(recovered);
         recovery.progressOf(group).report("writing the state", 0, 0);
         GroupRows.Row row = GroupRows.Row.of(recovered);
         pausedQueues.put(group, recovered.prepareRestore());
         recovered.sleepers().sleepAgain(recovered.state());
         RestoredReplica.Written written = replicaOf(group).write(recovered.state(), recovered.sleepers());
+        recovered.segments().writeTo(written.segments(), recovered.state(), recovery.progressOf(group));
         if (!isListed(group)) {
             unlisted.describe(
                     written.file(),

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
  * @param databases the names of the configured databases at that time, by id. The state has only the ids of those, but
  *     the records of managed ones
  * @param sleepers how many databases were asleep; their files are in a list of its own, see {@link SleeperFile}
+ * @param segmentBytes the total length of its topics' segments, which are in another list; see {@link SharedSegments}
  */
 public record Backup(
         long incarnation,
@@ -41,7 +42,8 @@ public record Backup(
         int entryParts,
         long bytes,
         Map<Integer, String> databases,
-        int sleepers) {
+        int sleepers,
+        long segmentBytes) {
     /** Matches any file of a backup, and captures the incarnation, the id, and the time within the id. */
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})/backups/((\\d{8}T\\d{6}Z)-[0-9a-f]{6})/.+");
 
@@ -86,6 +88,10 @@ public record Backup(
             return folder() + "sleepers";
         }
 
+        String segments() {
+            return folder() + SharedSegments.LIST;
+        }
+
         private String folder() {
             return GroupFiles.folderOf(incarnation) + "backups/" + id + "/";
         }
@@ -107,6 +113,9 @@ public record Backup(
         if (sleepers > 0) {
             all.add(names().sleepers());
         }
+        if (segmentBytes > 0) {
+            all.add(names().segments());
+        }
         return all;
     }
 
@@ -125,8 +134,11 @@ public record Backup(
             out.varint(database);
             out.bytes(Bytes.of(name));
         });
-        if (sleepers > 0) {
+        if (sleepers > 0 || segmentBytes > 0) {
             out.varint(sleepers);
+        }
+        if (segmentBytes > 0) {
+            out.varint(segmentBytes);
         }
         return out.toBytes();
     }
@@ -155,6 +167,7 @@ public record Backup(
                 entryParts,
                 bytes,
                 databases,
-                in.isAtEnd() ? 0 : (int) in.varint());
+                in.isAtEnd() ? 0 : (int) in.varint(),
+                in.isAtEnd() ? 0 : in.varint());
     }
 }

@@ -10,7 +10,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +25,18 @@ final class BackupWriter {
     private final ProgressListener progressListener;
     // The files that may be in the target by now, newest first.
     private final Deque<String> uploaded = new ArrayDeque<>();
+    private final AtomicReference<@Nullable String> abandonedList;
+    // The list of segments, once it names pieces that a later backup could reuse.
+    private @Nullable String reusableList;
     private long bytes;
 
-    BackupWriter(GroupFiles files, Source source, ProgressListener progressListener) {
+    /** @param abandonedList the list of segments that this node's last failed attempt has left, if any */
+    BackupWriter(
+            GroupFiles files,
+            Source source,
+            ProgressListener progressListener,
+            AtomicReference<@Nullable String> abandonedList) {
+        this.abandonedList = abandonedList;
         this.files = files;
         this.source = source;
         this.progressListener = progressListener;
@@ -35,15 +46,28 @@ final class BackupWriter {
     Backup write(Map<Integer, String> databases, Supplier<Origin> origin) throws IOException {
         // Avoids saving a snapshot for a target that does not respond.
         var _ = files.list(GroupFiles.folderOf(source.incarnation()) + "backups/");
+        try (HeldSegments segments = source.holdSegments()) {
+            return write(databases, origin, segments);
+        }
+    }
+
+    private Backup write(Map<Integer, String> databases, Supplier<Origin> origin, HeldSegments segments)
+            throws IOException {
         progressListener.report("saving a snapshot", 0, 0);
         Source.Saved saved = source.save();
-        try (InputStream snapshot = saved.snapshot();
-                Source.Sleepers sleepers = saved.sleepers()) {
+        try {
             Backup.Names names = Backup.Names.fresh(source.incarnation(), saved.millis());
-            // The entries go first, because log compaction does not wait for them.
-            int entryParts = putEntries(names, saved);
-            int snapshotParts = putSnapshot(names, snapshot, saved.snapshotBytes());
-            putSleepers(names, sleepers);
+            int entryParts;
+            int snapshotParts;
+            // Closed before the segments are sent, which may take hours.
+            try (InputStream snapshot = saved.snapshot();
+                    Source.Sleepers sleepers = saved.sleepers()) {
+                // The entries go first, because log compaction does not wait for them.
+                entryParts = putEntries(names, saved);
+                snapshotParts = putSnapshot(names, snapshot, saved.snapshotBytes());
+                putSleepers(names, sleepers);
+            }
+            long segmentBytes = putSegments(names, segments, saved);
             Backup backup = new Backup(
                     names.incarnation(),
                     names.id(),
@@ -53,9 +77,10 @@ final class BackupWriter {
                     saved.digest(),
                     snapshotParts,
                     entryParts,
-                    bytes,
+                    bytes + segmentBytes,
                     databases,
-                    sleepers.stubs().size());
+                    saved.sleepers().stubs().size(),
+                    segmentBytes);
             // Shared by all backups of the incarnation, so it stays if this one fails.
             files.put(origin.get().nameFor(names.incarnation()), Bytes.EMPTY);
             // Once the manifest may exist, another node may reuse these files, so only retention may delete them.
@@ -63,6 +88,11 @@ final class BackupWriter {
             put(names.description(), backup.encoded());
             return backup;
         } catch (IOException | RuntimeException failed) {
+            // This attempt's list names all that is reusable of the previous one's, so one of them is enough.
+            String superseded = reusableList == null ? null : abandonedList.getAndSet(reusableList);
+            if (superseded != null) {
+                uploaded.addLast(superseded);
+            }
             deleteUploaded();
             throw failed;
         }
@@ -116,6 +146,20 @@ final class BackupWriter {
                 if (in.read() >= 0) {
                     throw new IOException("the file " + file.name() + " is longer than it was");
                 }
+            }
+        }
+    }
+
+    private long putSegments(Backup.Names names, HeldSegments segments, Source.Saved saved) throws IOException {
+        SegmentUpload upload =
+                new SegmentUpload(SharedSegments.ofGroup(files, names.incarnation()), segments, progressListener);
+        try {
+            return upload.run(names.segments(), saved.segments());
+        } finally {
+            if (upload.hasSent()) {
+                reusableList = names.segments();
+            } else {
+                uploaded.push(names.segments());
             }
         }
     }

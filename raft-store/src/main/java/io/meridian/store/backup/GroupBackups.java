@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class GroupBackups {
     private final AtomicLong succeededMillis = new AtomicLong();
     private final AtomicLong archivedMillis = new AtomicLong();
     private final AtomicLong gaps = new AtomicLong();
+    private final AtomicReference<@Nullable String> abandonedList = new AtomicReference<>();
     // The index of the last backup made here since this node last became leader.
     private volatile long madeIndex;
     // Whether the last backup lists different databases than now exist, so that a restore could not attribute some
@@ -101,7 +103,7 @@ public final class GroupBackups {
             progressListener.report("archiving the log", 0, 0);
             leading.catchUp();
         }
-        Backup backup = new BackupWriter(files, source, progressListener).write(databases, origin);
+        Backup backup = new BackupWriter(files, source, progressListener, abandonedList).write(databases, origin);
         madeIndex = backup.position().index();
         recordLast(backup);
         LOG.info(

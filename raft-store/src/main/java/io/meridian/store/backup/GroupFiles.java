@@ -22,7 +22,9 @@ import java.util.zip.CRC32C;
  *                                     /snapshot-n      a snapshot, split into parts
  *                                     /entries-n       from the snapshot up to the backup's index; see EntryPack
  *                                     /sleepers        the files of sleeping databases that it needs
- *                          /sleeping/file-n            those files, which backups share; see SleeperFile
+ *                                     /segments        the segments of topics that it needs
+ *                          /sleeping/file-n            the files of sleeping databases, shared; see SleeperFile
+ *                          /segments/upload-n          the pieces of segments, shared; see SharedSegments
  *                          /log/segment                the archive; see {@code ArchiveSegment}
  *                          /epochs/marker              which history is current; see EpochMarker
  *                          /origin/marker              which cluster it belongs to; see Origin

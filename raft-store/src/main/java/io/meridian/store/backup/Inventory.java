@@ -14,9 +14,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** One listing of a group's files in a backup target: backups, archives and leftovers. */
 public final class Inventory {
+    /** Matches a piece of a topic's segment, and captures the incarnation. */
+    private static final Pattern PIECE = Pattern.compile("([0-9a-f]{16})/" + SharedSegments.FOLDER + ".+");
+
     private final List<Backup> backups = new ArrayList<>();
     private final Map<String, String> damaged = new TreeMap<>();
     private final Map<Long, List<ArchiveSegment>> segments = new HashMap<>();
@@ -27,6 +31,8 @@ public final class Inventory {
     private final Map<Long, Long> lastMillis = new HashMap<>();
     private final Set<String> sleeperParts = new HashSet<>();
     private final Set<Long> withSleepers = new HashSet<>();
+    private final Set<String> pieces = new HashSet<>();
+    private final Set<Long> withPieces = new HashSet<>();
     // By file name: when writing it started.
     private final Map<String, Long> leftovers = new HashMap<>();
 
@@ -72,7 +78,11 @@ public final class Inventory {
             Matcher marker = EpochMarker.NAME.matcher(name);
             Matcher origin = Origin.NAME.matcher(name);
             Matcher sleeper = SleeperFile.NAME.matcher(name);
-            if (sleeper.matches()) {
+            Matcher piece = PIECE.matcher(name);
+            if (piece.matches()) {
+                found.pieces.add(name);
+                found.withPieces.add(HexFormat.fromHexDigitsToLong(piece.group(1)));
+            } else if (sleeper.matches()) {
                 found.sleeperParts.add(name);
                 found.withSleepers.add(HexFormat.fromHexDigitsToLong(sleeper.group(1)));
             } else if (origin.matches()) {
@@ -136,6 +146,7 @@ public final class Inventory {
                     }
                 }
                 requireSleepers(files, backup);
+                requirePieces(files, backup);
                 backups.add(backup);
                 lastMillis.merge(backup.incarnation(), backup.millis(), Math::max);
                 backup.files().forEach(unused::remove);
@@ -157,6 +168,25 @@ public final class Inventory {
                 }
             }
         }
+    }
+
+    private void requirePieces(GroupFiles files, Backup backup) throws IOException {
+        if (backup.segmentBytes() == 0) {
+            return;
+        }
+        SharedSegments shared = SharedSegments.ofGroup(files, backup.incarnation());
+        for (StoredSegment segment : shared.readList(backup.names().segments())) {
+            for (StoredSegment.Piece piece : segment.pieces()) {
+                if (!pieces.contains(shared.pathOf(piece))) {
+                    throw new UnusableException(shared.pathOf(piece) + " is missing");
+                }
+            }
+        }
+    }
+
+    /** The incarnations that have pieces of topics' segments. */
+    Set<Long> incarnationsWithPieces() {
+        return withPieces;
     }
 
     /** The incarnations that have files of sleeping databases. */

@@ -60,16 +60,24 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
      *
      * @param parent where it may create a folder
      * @param residentBytesMax how much heap its keys should take
+     * @param keepsRecords whether the batches of replayed entries are stored, which only a real restore needs
      */
-    public record Scratch(Path parent, long residentBytesMax) {
-        /** Half the heap, and a folder in this one. */
+    public record Scratch(Path parent, long residentBytesMax, boolean keepsRecords) {
+        /** For a restore: half the heap, and a folder in this one. */
         public static Scratch in(Path parent) {
-            return new Scratch(parent, Runtime.getRuntime().maxMemory() / 2);
+            return new Scratch(parent, Runtime.getRuntime().maxMemory() / 2, true);
         }
 
-        /** Half the heap, and the system's temporary folder. */
+        /** For a check: half the heap, and the system's temporary folder. */
         public static Scratch temporary() {
-            return in(Path.of(System.getProperty("java.io.tmpdir")));
+            return new Scratch(
+                    Path.of(System.getProperty("java.io.tmpdir")),
+                    Runtime.getRuntime().maxMemory() / 2,
+                    false);
+        }
+
+        Path newFolder() throws IOException {
+            return Files.createTempDirectory(Files.createDirectories(parent), "meridian-recovery-");
         }
     }
 
@@ -261,7 +269,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
 
     private Path folder() throws IOException {
         if (folder == null) {
-            folder = Files.createTempDirectory(Files.createDirectories(scratch.parent()), "meridian-recovery-");
+            folder = scratch.newFolder();
         }
         return folder;
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
@@ -27,11 +28,15 @@ import java.util.function.Predicate;
  * the archived entries to it.
  */
 public final class Recovery {
+    /** More than the clocks of two groups can differ by. */
+    private static final long CLOCK_SKEW_MILLIS = 60_000;
+
     private final GroupFiles files;
     private final Backup backup;
     private final ProgressListener progressListener;
     private final GroupState state;
     private final RecoveredSleepers sleepers;
+    private final RecoveredSegments segments;
     // The applied index, counting Raft's internal entries.
     private long index;
 
@@ -39,6 +44,7 @@ public final class Recovery {
      * A recovered state. Closing it deletes its scratch files.
      *
      * @param sleepers the files of its sleeping databases, which have not necessarily been read yet
+     * @param segments likewise, the files of its topics
      * @param millis the agreed wall clock time of its last entry
      * @param digest as the group's replicas had it at this index
      * @param databases by id, including those that only a later backup lists, since the archive may have their keys
@@ -48,6 +54,7 @@ public final class Recovery {
     public record Recovered(
             GroupState state,
             RecoveredSleepers sleepers,
+            RecoveredSegments segments,
             Backup backup,
             long index,
             long millis,
@@ -82,9 +89,17 @@ public final class Recovery {
             return paused;
         }
 
+        /** Reads all files that the state names; throws {@link UnusableException} if one is damaged or missing. */
+        public void checkFiles(ProgressListener progressListener) throws IOException {
+            sleepers.checkAll(state, progressListener);
+            segments.checkAll(state, progressListener);
+        }
+
         @Override
         public void close() throws IOException {
-            sleepers.close();
+            try (segments) {
+                sleepers.close();
+            }
         }
     }
 
@@ -96,13 +111,24 @@ public final class Recovery {
      */
     public record Chosen(long since, boolean isMetadataGroup) {}
 
+    /**
+     * The databases whose records another group's recovery lacks.
+     *
+     * @param sinceMillis the replay starts from the last backup up to this time, or else from the first one
+     * @param untilMillis the time of that other group's state
+     * @param incarnations see {@link RestorePoint#incarnations}
+     */
+    public record Moved(Set<Integer> databases, long sinceMillis, long untilMillis, Set<Long> incarnations) {}
+
     private Recovery(
             GroupFiles files,
             Backup backup,
             ProgressListener progressListener,
             GroupState state,
-            RecoveredSleepers sleepers) {
+            RecoveredSleepers sleepers,
+            RecoveredSegments segments) {
         this.sleepers = sleepers;
+        this.segments = segments;
         this.files = files;
         this.backup = backup;
         this.progressListener = progressListener;
@@ -141,18 +167,70 @@ public final class Recovery {
                             + Instant.ofEpochMilli(reach.untilMillis()) + ", must be named: --backup " + backup.id()
                             + " --index " + reach.end().index());
         }
+        return load(
+                files,
+                backup,
+                commands,
+                progressListener,
+                scratch,
+                Set.of(),
+                recovery -> recovery.replay(found, reach, goal, isUnused));
+    }
+
+    /**
+     * Recovers the records of databases that have moved from this group to another one. The caller must close the
+     * result, which is empty if the group has no backup.
+     */
+    public static Optional<RecoveredSegments> movedSegments(
+            GroupFiles files,
+            Moved moved,
+            CommandTable commands,
+            ProgressListener progressListener,
+            RecoveredSleepers.Scratch scratch)
+            throws IOException {
+        Inventory found = Inventory.read(files, moved.incarnations());
+        Inventory.Coverage reach = found.best(candidate -> candidate.backup().millis() <= moved.sinceMillis())
+                .or(() -> found.coverages().stream().findFirst())
+                .orElse(null);
+        if (reach == null) {
+            return Optional.empty();
+        }
+        Backup backup = reach.backup();
+        return load(files, backup, commands, progressListener, scratch, moved.databases(), recovery -> {
+            recovery.completeBackup();
+            List<Archive.Slice> slices = found.archive(backup.incarnation()).slices(backup.position(), reach.end());
+            var _ = recovery.applyArchive(slices, reach.end().index(), moved.untilMillis() + CLOCK_SKEW_MILLIS);
+            recovery.sleepers.close();
+            return Optional.of(recovery.segments);
+        });
+    }
+
+    private interface Replay<T> {
+        T from(Recovery loaded) throws IOException;
+    }
+
+    /** Loads a backup's snapshot and continues from it. The scratch files are deleted if that fails. */
+    private static <T> T load(
+            GroupFiles files,
+            Backup backup,
+            CommandTable commands,
+            ProgressListener progressListener,
+            RecoveredSleepers.Scratch scratch,
+            Set<Integer> moved,
+            Replay<T> replay)
+            throws IOException {
         InputStream snapshot = new PartsStream(backup.snapshotParts(), part -> {
             progressListener.report("loading backup " + backup.id(), part, backup.snapshotParts());
             return files.get(backup.names().snapshot(part));
         });
         RecoveredSleepers sleepers = new RecoveredSleepers(files, backup, scratch);
-        Recovered recovered = null;
+        RecoveredSegments segments = new RecoveredSegments(files, backup, scratch, moved);
+        T recovered = null;
         try (ExecutorService cores =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
             GroupState loaded = SnapshotReader.read(snapshot, commands, cores, _ -> {}, sleepers::afterLoading);
             sleepers.attach(loaded);
-            recovered = new Recovery(files, backup, progressListener, loaded, sleepers)
-                    .replay(found, reach, goal, isUnused);
+            recovered = replay.from(new Recovery(files, backup, progressListener, loaded, sleepers, segments));
             return recovered;
         } catch (CorruptBytesException corrupt) {
             throw new UnusableException("backup " + backup.id() + " cannot be used: " + corrupt.getMessage());
@@ -160,7 +238,9 @@ public final class Recovery {
             throw failed.getCause();
         } finally {
             if (recovered == null) {
-                sleepers.close();
+                try (segments) {
+                    sleepers.close();
+                }
             }
         }
     }
@@ -231,7 +311,16 @@ public final class Recovery {
         String digest = index == backup.position().index() ? backup.digest() : digest();
         Optional<String> damage = goal.isNewest() ? found.damageAfter(backup) : Optional.empty();
         return new Recovered(
-                state, sleepers, backup, index, millis, digest, found.databases(backup.incarnation()), isInGap, damage);
+                state,
+                sleepers,
+                segments,
+                backup,
+                index,
+                millis,
+                digest,
+                found.databases(backup.incarnation()),
+                isInGap,
+                damage);
     }
 
     /** Rejects a time that occurred twice because the clock was set back; only the operator knows which is meant. */
@@ -251,7 +340,9 @@ public final class Recovery {
 
     private void completeBackup() throws IOException {
         for (int part = 0; part < backup.entryParts(); part++) {
-            EntryPack.read(files.get(backup.names().entries(part))).forEach(this::apply);
+            for (EntryPack.Entry entry : EntryPack.read(files.get(backup.names().entries(part)))) {
+                apply(entry);
+            }
         }
         index = backup.position().index();
         String digest = digest();
@@ -281,6 +372,7 @@ public final class Recovery {
                 }
             }
             index = upTo;
+            segments.prune(state);
         }
         return true;
     }
@@ -296,12 +388,13 @@ public final class Recovery {
         return Math.max(state.epochMillis(), read.epochMillis()) - aheadMillis;
     }
 
-    private void apply(EntryPack.Entry entry) {
+    private void apply(EntryPack.Entry entry) throws IOException {
         EntryCursor sections = state.open(entry.index(), entry.bytes());
         while (sections.hasNext()) {
             var _ = sections.applyNext(null);
         }
-        // Discards the effects, which have no listeners here.
+        segments.afterEntry(state);
+        // Discards the other effects, which have no listeners here.
         var _ = state.effects().take();
         sleepers.afterEntry(state);
     }

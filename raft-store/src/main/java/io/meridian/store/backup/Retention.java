@@ -76,6 +76,10 @@ final class Retention {
         for (long incarnation : found.incarnationsWithSleepers()) {
             new SharedSleepers(files, incarnation).deleteUnused();
         }
+        for (long incarnation : found.incarnationsWithPieces()) {
+            // If another node is changing the lists, the pieces wait for the next backup.
+            var _ = SharedSegments.ofGroup(files, incarnation).deleteUnused();
+        }
     }
 
     /** The backups of another bootstrap may be the last copy of the real data, so only an operator deletes them. */

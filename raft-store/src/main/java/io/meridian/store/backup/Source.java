@@ -2,11 +2,13 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.database.SleepingKeys;
+import io.meridian.engine.segment.Segment;
 import io.meridian.store.log.LogRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A replica as the source of backups. Thread-safe. */
@@ -46,6 +48,9 @@ public interface Source {
      */
     void retainLogAfter(long index);
 
+    /** Holds the segments that the state names now or later. */
+    HeldSegments holdSegments() throws IOException;
+
     /**
      * Saves a snapshot with every write acknowledged before the call, then computes a digest. Blocks for a time
      * proportional to the number of keys.
@@ -59,6 +64,8 @@ public interface Source {
      * @param position where the digest was taken
      * @param millis when it was taken, by the agreed wall clock
      * @param sleepers the rest of the snapshot, which the caller must close too
+     * @param segments {@link RecoveredSegments#neededBy} some state from the snapshot's to the digest's. The entries
+     *     after the snapshot have all later batches
      */
     record Saved(
             InputStream snapshot,
@@ -67,7 +74,8 @@ public interface Source {
             Position position,
             long millis,
             String digest,
-            Sleepers sleepers) {}
+            Sleepers sleepers,
+            Map<Integer, List<Segment>> segments) {}
 
     /** The files of the databases that are asleep in a snapshot. They stay readable until this is closed. */
     interface Sleepers extends Closeable {

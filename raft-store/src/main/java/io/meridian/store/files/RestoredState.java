@@ -22,6 +22,7 @@ public final class RestoredState {
     public static final String NOTHING = "nothing";
 
     private static final String KEYSPACE = "keyspace";
+    private static final String SEGMENTS = "topics";
     private static final String LABEL = "label";
     private static final String INDEX = "index";
     private static final String DIGEST = "digest";
@@ -71,6 +72,20 @@ public final class RestoredState {
         }
         Folders.deleteAll(unfinished);
         return Files.createDirectories(unfinished).resolve(KEYSPACE);
+    }
+
+    /** The folder for the segment files of a restore that has begun. */
+    public Path unfinishedSegments() {
+        return unfinished.resolve(SEGMENTS);
+    }
+
+    /** Makes the restored segment files, if there are any, those of the replica. */
+    public void moveSegmentsTo(Path folder) throws IOException {
+        if (Files.exists(finished.resolve(SEGMENTS))) {
+            Files.move(finished.resolve(SEGMENTS), folder, StandardCopyOption.ATOMIC_MOVE);
+            Folders.sync(directory);
+            Folders.sync(finished);
+        }
     }
 
     /** Completes the restore once the snapshot is on disk. */

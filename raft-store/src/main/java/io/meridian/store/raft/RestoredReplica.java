@@ -53,9 +53,10 @@ public final class RestoredReplica {
     /**
      * A state that has been written but not yet verified.
      *
+     * @param segments the folder for its segment files, which the caller must write before {@link #finish}
      * @param digest of the state after its reset for the new incarnation
      */
-    public record Written(Path file, long index, String digest) {}
+    public record Written(Path file, Path segments, long index, String digest) {}
 
     /** Takes the directory of a store that is not open; it need not exist. */
     public RestoredReplica(Path store, String group) {
@@ -101,7 +102,11 @@ public final class RestoredReplica {
                 copy.force(true);
             }
         }
-        return new Written(path, state.appliedIndex(), state.digest().toString());
+        return new Written(
+                path,
+                restored.unfinishedSegments(),
+                state.appliedIndex(),
+                state.digest().toString());
     }
 
     /** Writes a state that no one else uses to a new file, syncs it, and returns the file's checksum. */
@@ -160,6 +165,27 @@ public final class RestoredReplica {
     }
 
     /**
+     * Gives a replica the segment files of a restored state that it will {@link #adopt}. Call it before they are
+     * opened. Any other replica may get another state from the leader, with other batches under the same ids.
+     */
+    public static void adoptSegments(ReplicaFolder folder, Membership membership, String self) throws StoreException {
+        if (!membership.initialVoters().contains(self) || folder.directoryId() != 0) {
+            return;
+        }
+        try {
+            new RestoredState(folder.directory()).moveSegmentsTo(folder.segments());
+        } catch (IOException failed) {
+            throw unusable(folder, failed);
+        }
+    }
+
+    private static StoreException unusable(ReplicaFolder folder, IOException failed) {
+        return new StoreException(
+                "the state restored into " + folder.directory() + " cannot be used: " + FileErrors.text(failed),
+                failed);
+    }
+
+    /**
      * Installs a restored state, if there is one, as the replica's first snapshot. Call it before Raft starts.
      *
      * @param isFirstVoter whether this is an initial voter; any other replica gets the state from the leader
@@ -184,9 +210,7 @@ public final class RestoredReplica {
             }
             restored.remove();
         } catch (IOException failed) {
-            throw new StoreException(
-                    "the state restored into " + folder.directory() + " cannot be used: " + FileErrors.text(failed),
-                    failed);
+            throw unusable(folder, failed);
         }
     }
 

@@ -117,7 +117,7 @@ abstract class BackupFixture {
     }
 
     RecoveredSleepers.Scratch scratch() {
-        return new RecoveredSleepers.Scratch(folder.resolve("scratch"), residentBytesMax);
+        return new RecoveredSleepers.Scratch(folder.resolve("scratch"), residentBytesMax, true);
     }
 
     void recovers(RestorePoint goal, History expected, long index) throws IOException {

@@ -2,6 +2,7 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.apply.EntryCursor;
@@ -14,8 +15,15 @@ import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.engine.family.topic.TopicCommands;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.testing.Batches;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.store.log.LogRecord;
+import io.meridian.store.segment.SegmentName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +51,7 @@ final class History implements Source {
     private final List<Long> times = new ArrayList<>();
     private final List<Long> aheads = new ArrayList<>();
     private final Map<String, byte[]> sleepFiles = new HashMap<>();
+    private final Map<SegmentName, List<Bytes>> segmentFiles = new HashMap<>();
     private final Random random;
     private long term = 10;
     private long epoch;
@@ -131,6 +140,29 @@ final class History implements Source {
         append(writer -> writer.add(batch));
     }
 
+    void runOnTopics(TopicOperation<?> operation) {
+        CommandBatch batch = new CommandBatch(1, log.size());
+        batch.ackedBelow(log.size());
+        Batches.write(batch, 0, 0, TopicCommands.lineOf(operation, TopicLimits.DEFAULT));
+        append(writer -> writer.add(batch));
+    }
+
+    /** The content of each segment's file, by its name. */
+    Map<String, Bytes> segmentFiles() {
+        Map<String, Bytes> named = new HashMap<>();
+        for (Segment segment : state.topics().segments(0)) {
+            SegmentName name = new SegmentName(0, segment.id());
+            ByteWriter file = new ByteWriter(64);
+            batchesOf(name).forEach(batch -> file.raw(batch.array(), batch.offset(), batch.length()));
+            named.put(name.fileName(), file.toBytes());
+        }
+        return named;
+    }
+
+    private List<Bytes> batchesOf(SegmentName name) {
+        return segmentFiles.computeIfAbsent(name, _ -> new ArrayList<>());
+    }
+
     void append(Consumer<EntryWriter> sections) {
         nowMillis += 1_000;
         EntryWriter writer = new EntryWriter();
@@ -146,6 +178,13 @@ final class History implements Source {
                     state.open(record.index(), Bytes.of(record.content().array()));
             while (sections.hasNext()) {
                 var _ = sections.applyNext(null);
+            }
+            for (SegmentAppend append : state.effects().takeAppends()) {
+                byte[] batch = new byte[append.header().totalBytes()];
+                append.header().bytes().copyTo(batch, 0);
+                append.records().copyTo(batch, BatchHeader.BYTES);
+                batchesOf(new SegmentName(append.database(), append.before().id()))
+                        .add(Bytes.of(batch));
             }
         }
         log.add(record);
@@ -248,6 +287,34 @@ final class History implements Source {
         return index < firstIndex ? Optional.empty() : Optional.of(log.get((int) index - 1));
     }
 
+    @Override
+    public HeldSegments holdSegments() {
+        return new HeldSegments() {
+            @Override
+            public Bytes read(int database, Segment segment, long fromOffset) {
+                return batchesOf(new SegmentName(database, segment.id())).stream()
+                        .filter(batch -> BatchHeader.of(batch).endOffset() > fromOffset)
+                        .findFirst()
+                        .orElseThrow();
+            }
+
+            @Override
+            public boolean startsWith(int database, Segment earlier) {
+                long hash = 0;
+                for (Bytes batch : batchesOf(new SegmentName(database, earlier.id()))) {
+                    hash = Segment.chain(hash, BatchHeader.of(batch));
+                    if (hash == earlier.hash()) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
     /** Two entries come between the snapshot and the digest, as under load. */
     @Override
     public Saved save() {
@@ -261,6 +328,7 @@ final class History implements Source {
         }
         cursor.close();
         Sleepers sleepers = new SavedSleepers(state.residency().sleepers());
+        Map<Integer, List<Segment>> segments = RecoveredSegments.neededBy(state);
         write(2);
         return new Saved(
                 new ByteArrayInputStream(file.toByteArray()),
@@ -269,7 +337,8 @@ final class History implements Source {
                 new Position(log.size(), term),
                 agreedClockMillis(),
                 digestAt(log.size() - (reportsWrongDigest ? 1 : 0)),
-                sleepers);
+                sleepers,
+                segments);
     }
 
     private final class SavedSleepers implements Sleepers {

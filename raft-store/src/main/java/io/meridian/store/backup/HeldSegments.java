@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.backup;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.Segment;
+import java.io.IOException;
+
+/**
+ * A replica's segments as the source of a backup. Until this is closed, retention and compaction delete none of their
+ * files, unless the disk is short of space. Not thread-safe.
+ */
+public interface HeldSegments extends AutoCloseable {
+    /** Reads some verified batches from an offset on, from other nodes if the replica lacks them. */
+    Bytes read(int database, Segment segment, long fromOffset) throws IOException;
+
+    /** Whether a segment's file is known to start with the batches that it had in an earlier state. */
+    boolean startsWith(int database, Segment earlier) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.backup;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentAppend;
+import io.meridian.store.backup.StoredSegment.Piece;
+import io.meridian.store.segment.OfflineFolder;
+import io.meridian.store.segment.SegmentName;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segment files of a state that is being recovered: the pieces of its backup, followed by the batches of the
+ * replayed entries. Not thread-safe.
+ *
+ * <p>A move passes only the rows of segments through its target's log. Until that group's next backup, their bytes must
+ * be {@linkplain #add added} from a recovery of the source group.
+ */
+public final class RecoveredSegments implements Closeable {
+    private final Backup backup;
+    private final SharedSegments shared;
+    private final Map<SegmentName, StoredSegment> stored = new HashMap<>();
+    private final ReplayedBatches replayed;
+    private final Set<Integer> moved;
+    // This recovery, and then those that were added.
+    private final List<RecoveredSegments> sources = new ArrayList<>();
+    private long prunedVersion = -1;
+    private @Nullable Piece lastPiece;
+    private Bytes lastContent = Bytes.EMPTY;
+
+    /** @param moved if not empty, only these databases' batches are kept, and also after they have left the group */
+    RecoveredSegments(GroupFiles files, Backup backup, RecoveredSleepers.Scratch scratch, Set<Integer> moved)
+            throws IOException {
+        this.backup = backup;
+        this.shared = SharedSegments.ofGroup(files, backup.incarnation());
+        this.replayed = new ReplayedBatches(scratch);
+        this.moved = moved;
+        sources.add(this);
+        if (backup.segmentBytes() > 0) {
+            shared.readList(backup.names().segments()).forEach(segment -> stored.put(segment.name(), segment));
+        }
+    }
+
+    /**
+     * The segments that a restore of a state needs, by database: not those of a copy that a move is bringing in or has
+     * left behind. A live state needs its shared lock.
+     */
+    public static Map<Integer, List<Segment>> neededBy(GroupState state) {
+        Map<Integer, List<Segment>> needed = new TreeMap<>(state.topics().segments());
+        Map<Integer, KeyOwnership> ownerships = needed.isEmpty() ? Map.of() : state.ownerships();
+        ownerships.forEach((database, ownership) -> {
+            if (!ownership.layout().main().equals(ownership.group())) {
+                needed.remove(database);
+            }
+        });
+        return needed;
+    }
+
+    private static Map<SegmentName, Segment> byName(Map<Integer, List<Segment>> byDatabase) {
+        Map<SegmentName, Segment> all = new LinkedHashMap<>();
+        byDatabase.forEach((database, segments) ->
+                segments.forEach(segment -> all.put(new SegmentName(database, segment.id()), segment)));
+        return all;
+    }
+
+    /** The time of the backup that the recovery has started from. */
+    public long backupMillis() {
+        return backup.millis();
+    }
+
+    /** Call after each entry. */
+    void afterEntry(GroupState state) throws IOException {
+        for (SegmentAppend append : state.effects().takeAppends()) {
+            if (moved.isEmpty() || moved.contains(append.database())) {
+                replayed.add(append);
+            }
+        }
+    }
+
+    /** Deletes the replayed batches of segments that the state no longer names. */
+    void prune(GroupState state) throws IOException {
+        long version = state.topics().segmentsVersion();
+        if (moved.isEmpty() && !replayed.isEmpty() && version != prunedVersion) {
+            prunedVersion = version;
+            replayed.retain(byName(state.topics().segments())::containsKey);
+        }
+    }
+
+    /** Makes the bytes of another recovery available, and takes over the duty to close it. */
+    public void add(RecoveredSegments other) {
+        sources.add(other);
+    }
+
+    /** The databases of which some records are not available. */
+    public Set<Integer> incomplete(GroupState state) {
+        return byName(neededBy(state)).entrySet().stream()
+                .filter(needed -> !isAvailable(needed.getKey(), needed.getValue()))
+                .map(needed -> needed.getKey().database())
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isAvailable(SegmentName name, Segment segment) {
+        for (long position = 0; position < segment.length(); ) {
+            Optional<RecoveredSegments> source = sourceOf(name, position);
+            if (source.isEmpty()) {
+                return false;
+            }
+            position = source.get().endFrom(name, position);
+        }
+        return true;
+    }
+
+    private Optional<RecoveredSegments> sourceOf(SegmentName name, long position) {
+        return sources.stream()
+                .filter(source -> source.endFrom(name, position) > position)
+                .findFirst();
+    }
+
+    /** Where this recovery's own bytes from a position on end; at most that position if it has none. */
+    private long endFrom(SegmentName name, long position) {
+        StoredSegment start = stored.get(name);
+        return Math.max(start == null ? 0 : start.segment().length(), replayed.endFrom(name, position));
+    }
+
+    /** Reads all pieces that a state needs; throws {@link UnusableException} if any bytes are damaged or missing. */
+    public void checkAll(GroupState state, ProgressListener progressListener) throws IOException {
+        forEachNeeded(state, "checking segments", progressListener, (name, _) -> {
+            for (RecoveredSegments source : sources) {
+                StoredSegment start = source.stored.get(name);
+                if (start != null) {
+                    source.shared.read(start, _ -> {});
+                }
+            }
+        });
+    }
+
+    /** Writes the files that a state needs into a new folder, and verifies and syncs them. Runs once. */
+    public void writeTo(Path folder, GroupState state, ProgressListener progressListener) throws IOException {
+        try (OfflineFolder files = new OfflineFolder(folder)) {
+            forEachNeeded(state, "writing segments", progressListener, (name, segment) -> {
+                files.add(
+                        name.database(),
+                        segment,
+                        (position, bytesMax) ->
+                                sourceOf(name, position).orElseThrow().read(name, position, bytesMax));
+                replayed.remove(name);
+            });
+            files.finish();
+        }
+    }
+
+    private interface Step {
+        void run(SegmentName name, Segment segment) throws IOException;
+    }
+
+    private void forEachNeeded(GroupState state, String text, ProgressListener progressListener, Step step)
+            throws IOException {
+        Optional<Integer> lacking = incomplete(state).stream().min(Integer::compare);
+        if (lacking.isPresent()) {
+            throw new UnusableException("backup " + backup.id() + " and its archive lack records of database "
+                    + lacking.get() + ". If it has moved since that backup, restore a --time before the move");
+        }
+        Map<SegmentName, Segment> needed = byName(neededBy(state));
+        long total = needed.values().stream().mapToLong(Segment::length).sum();
+        long done = 0;
+        for (Map.Entry<SegmentName, Segment> next : needed.entrySet()) {
+            progressListener.report(text, done, total);
+            step.run(next.getKey(), next.getValue());
+            done += next.getValue().length();
+        }
+    }
+
+    private Bytes read(SegmentName name, long position, int bytesMax) throws IOException {
+        StoredSegment start = stored.get(name);
+        if (start == null || position >= start.segment().length()) {
+            return replayed.read(name, position, bytesMax);
+        }
+        Piece piece = start.pieces().stream()
+                .filter(candidate -> position < candidate.position() + candidate.length())
+                .findFirst()
+                .orElseThrow();
+        if (!piece.equals(lastPiece)) {
+            lastContent = shared.get(piece);
+            lastPiece = piece;
+        }
+        int from = (int) (position - piece.position());
+        return lastContent.slice(from, from + Math.min(bytesMax, piece.length() - from));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RecoveredSegments source : sources) {
+            source.replayed.close();
+        }
+    }
+}

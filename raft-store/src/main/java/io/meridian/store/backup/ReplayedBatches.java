@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.backup;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.SegmentAppend;
+import io.meridian.store.log.Folders;
+import io.meridian.store.segment.SegmentName;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches that a recovery's entries have appended, each at its position in a scratch file. Without
+ * {@link RecoveredSleepers.Scratch#keepsRecords}, only their positions are kept. Not thread-safe.
+ */
+final class ReplayedBatches implements Closeable {
+    private final RecoveredSleepers.Scratch scratch;
+    // The end of each range, by its start. A segment has several if its database has moved away and back.
+    private final Map<SegmentName, NavigableMap<Long, Long>> ranges = new HashMap<>();
+    private @Nullable Path folder;
+
+    ReplayedBatches(RecoveredSleepers.Scratch scratch) {
+        this.scratch = scratch;
+    }
+
+    void add(SegmentAppend append) throws IOException {
+        SegmentName name = new SegmentName(append.database(), append.before().id());
+        long position = append.before().length();
+        if (scratch.keepsRecords()) {
+            try (RandomAccessFile file = new RandomAccessFile(pathOf(name).toFile(), "rw")) {
+                file.seek(position);
+                for (Bytes part : List.of(append.header().bytes(), append.records())) {
+                    file.write(part.array(), part.offset(), part.length());
+                }
+            }
+        }
+        NavigableMap<Long, Long> known = ranges.computeIfAbsent(name, _ -> new TreeMap<>());
+        Map.Entry<Long, Long> previous = known.floorEntry(position);
+        boolean continues = previous != null && previous.getValue() >= position;
+        known.put(
+                continues ? known.floorKey(position) : position,
+                position + append.header().totalBytes());
+    }
+
+    /** Where the range with a position ends; at most that position if there is none. */
+    long endFrom(SegmentName name, long position) {
+        NavigableMap<Long, Long> known = ranges.get(name);
+        Map.Entry<Long, Long> range = known == null ? null : known.floorEntry(position);
+        return range == null ? 0 : range.getValue();
+    }
+
+    Bytes read(SegmentName name, long position, int bytesMax) throws IOException {
+        byte[] bytes = new byte[(int) Math.min(bytesMax, endFrom(name, position) - position)];
+        try (RandomAccessFile file = new RandomAccessFile(pathOf(name).toFile(), "r")) {
+            file.seek(position);
+            file.readFully(bytes);
+        }
+        return Bytes.of(bytes);
+    }
+
+    boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
+    void remove(SegmentName name) throws IOException {
+        if (ranges.remove(name) != null && scratch.keepsRecords()) {
+            Files.delete(pathOf(name));
+        }
+    }
+
+    void retain(Predicate<SegmentName> isNeeded) throws IOException {
+        for (SegmentName name :
+                ranges.keySet().stream().filter(isNeeded.negate()).toList()) {
+            remove(name);
+        }
+    }
+
+    private Path pathOf(SegmentName name) throws IOException {
+        if (folder == null) {
+            folder = scratch.newFolder();
+        }
+        return folder.resolve(name.fileName());
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (folder != null) {
+            Folders.deleteAll(folder);
+        }
+    }
+}

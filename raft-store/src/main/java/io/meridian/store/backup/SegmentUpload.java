@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.backup;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.store.backup.StoredSegment.Piece;
+import io.meridian.store.backup.StoredSegment.Upload;
+import io.meridian.store.segment.SegmentName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the segments of one backup, and sends only the bytes that the target lacks. Runs once.
+ *
+ * <p>The last piece of an upload is written only after its batches have matched the segment's hash. An upload whose
+ * pieces all exist can therefore be reused even if its backup failed, so that the next attempt resumes.
+ */
+public final class SegmentUpload {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentUpload.class);
+
+    /** A segment with this many uploads is sent whole when it grows again, which bounds the size of a list. */
+    private static final int UPLOADS_MAX = 32;
+
+    private static final int CLAIM_ATTEMPTS = 3;
+
+    private final SharedSegments shared;
+    private final HeldSegments source;
+    private final ProgressListener progressListener;
+    private final long uploader = ThreadLocalRandom.current().nextLong();
+    private long sentBytes;
+
+    /** The listener is called before each piece, and may throw to end the upload. */
+    public SegmentUpload(SharedSegments shared, HeldSegments source, ProgressListener progressListener) {
+        this.shared = shared;
+        this.source = source;
+        this.progressListener = progressListener;
+    }
+
+    /**
+     * Stores the segments and their list, and returns their total length. If that is 0, there is no list.
+     *
+     * @param list its name, which ends with {@link SharedSegments#LIST}
+     */
+    public long run(String list, Map<Integer, List<Segment>> byDatabase) throws IOException {
+        Map<SegmentName, Segment> wanted = new LinkedHashMap<>();
+        byDatabase.forEach((database, segments) -> segments.stream()
+                .filter(segment -> segment.length() > 0)
+                .forEach(segment -> wanted.put(new SegmentName(database, segment.id()), segment)));
+        if (wanted.isEmpty()) {
+            return 0;
+        }
+        progressListener.report("comparing segments", 0, 0);
+        List<StoredSegment> own = claim(list, wanted).stream()
+                .filter(stored -> stored.uploads().getLast().uploader() == uploader)
+                .toList();
+        long total = own.stream()
+                .flatMap(stored -> stored.piecesOf(stored.uploads().size() - 1).stream())
+                .mapToLong(Piece::length)
+                .sum();
+        for (StoredSegment stored : own) {
+            send(stored, total);
+        }
+        return wanted.values().stream().mapToLong(Segment::length).sum();
+    }
+
+    /** Whether any piece has been stored, in which case the list is worth keeping after a failure. */
+    boolean hasSent() {
+        return sentBytes > 0;
+    }
+
+    /** Stores the list; see {@link SharedSegments} for the order of the steps. */
+    private List<StoredSegment> claim(String list, Map<SegmentName, Segment> wanted) throws IOException {
+        for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++) {
+            Set<String> others = new HashSet<>(shared.lists());
+            others.remove(list);
+            Map<SegmentName, StoredSegment> reusable = reusableFrom(others, wanted);
+            List<StoredSegment> claimed = new ArrayList<>();
+            wanted.forEach((name, segment) -> {
+                StoredSegment known = reusable.get(name);
+                claimed.add(completed(name.database(), known == null ? List.of() : known.uploads(), segment));
+            });
+            shared.writeList(list, claimed);
+            if (shared.lists().containsAll(others)) {
+                return claimed;
+            }
+        }
+        throw new IOException("the backups whose segments this one would reuse keep being deleted");
+    }
+
+    private StoredSegment completed(int database, List<Upload> known, Segment segment) {
+        if (!known.isEmpty() && known.getLast().upTo().length() == segment.length()) {
+            return new StoredSegment(database, known);
+        }
+        List<Upload> uploads = new ArrayList<>(known.size() < UPLOADS_MAX ? known : List.of());
+        uploads.add(new Upload(uploader, segment));
+        return new StoredSegment(database, uploads);
+    }
+
+    /** The longest start of each segment that the target has. */
+    private Map<SegmentName, StoredSegment> reusableFrom(Set<String> lists, Map<SegmentName, Segment> wanted)
+            throws IOException {
+        Set<String> present = shared.pieceNames();
+        Map<SegmentName, StoredSegment> longest = new HashMap<>();
+        for (String list : lists) {
+            for (StoredSegment stored : readIfUsable(list)) {
+                Segment segment = wanted.get(stored.name());
+                StoredSegment best = longest.get(stored.name());
+                long bestLength = best == null ? 0 : best.segment().length();
+                if (segment == null || stored.segment().length() <= bestLength) {
+                    continue;
+                }
+                StoredSegment start = presentStart(stored, present, segment.length());
+                if (!start.uploads().isEmpty() && start.segment().length() > bestLength && isStartOf(segment, start)) {
+                    longest.put(stored.name(), start);
+                }
+            }
+        }
+        return longest;
+    }
+
+    private List<StoredSegment> readIfUsable(String list) throws IOException {
+        try {
+            return shared.readList(list);
+        } catch (UnusableException unusable) {
+            LOG.info("the segments of an earlier backup are not reused: {}", unusable.getMessage());
+            return List.of();
+        }
+    }
+
+    /** The first uploads whose pieces all exist, and that end within a length. There may be none. */
+    private static StoredSegment presentStart(StoredSegment stored, Set<String> present, long length) {
+        int count = 0;
+        while (count < stored.uploads().size()
+                && stored.uploads().get(count).upTo().length() <= length
+                && stored.piecesOf(count).stream().map(Piece::name).allMatch(present::contains)) {
+            count++;
+        }
+        return new StoredSegment(stored.database(), stored.uploads().subList(0, count));
+    }
+
+    /** After a failover, a segment may have continued with other batches than those in the target. */
+    private boolean isStartOf(Segment segment, StoredSegment start) throws IOException {
+        return start.segment().length() == segment.length()
+                ? start.holds(segment)
+                : source.startsWith(start.database(), start.segment());
+    }
+
+    /** Writes the pieces of a segment's last upload. */
+    private void send(StoredSegment stored, long totalBytes) throws IOException {
+        int upload = stored.uploads().size() - 1;
+        Segment seen = stored.before(upload);
+        Bytes unsent = Bytes.EMPTY;
+        for (Piece piece : stored.piecesOf(upload)) {
+            progressListener.report("sending segments", sentBytes, totalBytes);
+            byte[] content = new byte[piece.length()];
+            for (int filled = 0; filled < content.length; ) {
+                if (unsent.isEmpty()) {
+                    unsent = source.read(stored.database(), stored.segment(), seen.endOffset());
+                    seen = after(seen, unsent, stored);
+                }
+                int count = Math.min(unsent.length(), content.length - filled);
+                unsent.slice(0, count).copyTo(content, filled);
+                unsent = unsent.slice(count, unsent.length());
+                filled += count;
+            }
+            shared.put(piece, Bytes.of(content));
+            sentBytes += content.length;
+        }
+    }
+
+    /** Follows the hash through some batches. Throws if there are none, or if they end with another hash. */
+    private static Segment after(Segment before, Bytes batches, StoredSegment stored) throws IOException {
+        Segment seen = before;
+        while (seen.length() - before.length() < batches.length()) {
+            seen = seen.with(BatchHeader.of(batches.slice((int) (seen.length() - before.length()), batches.length())));
+        }
+        if (batches.isEmpty() || (seen.length() >= stored.segment().length() && !stored.holds(seen))) {
+            throw new IOException("the batches of " + stored.name().fileName() + " do not match the segment's hash");
+        }
+        return seen;
+    }
+}
