@@ -24,8 +24,10 @@ import io.meridian.store.Store;
 import io.meridian.store.state.DatabaseWalk;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,9 @@ public final class Exports implements AutoCloseable {
 
     private static final String WITHOUT_QUEUE =
             "the database's queue is not in the file: only a backup has its messages, schedules and workflows";
+
+    private static final String WITHOUT_TOPICS =
+            "the database's topics are not in the file: only a backup has their records and committed offsets";
 
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int CHUNKS_AHEAD = 4;
@@ -307,7 +312,7 @@ public final class Exports implements AutoCloseable {
             boolean isFresh = true;
             List<Long> indexes = new ArrayList<>();
             int libraries = 0;
-            boolean hasQueue = false;
+            Set<String> omissions = new LinkedHashSet<>();
             for (Replica replica : replicas) {
                 isFresh &= awaitFresh(replica);
                 try (DatabaseWalk walk = awaitWalk(replica)) {
@@ -319,7 +324,12 @@ public final class Exports implements AutoCloseable {
                     });
                     libraries = indexes.isEmpty() ? cursor.libraries().size() : libraries;
                     indexes.add(cursor.index());
-                    hasQueue |= cursor.hasHiddenKeys();
+                    if (cursor.hasQueue()) {
+                        omissions.add(WITHOUT_QUEUE);
+                    }
+                    if (cursor.topics() > 0) {
+                        omissions.add(WITHOUT_TOPICS);
+                    }
                 }
             }
             Table file = new Table("database", "index", "keys", "libraries", "version");
@@ -329,13 +339,14 @@ public final class Exports implements AutoCloseable {
                     rdb.keys(),
                     libraries,
                     rdb.version());
+            String omitted = String.join("; ", omissions);
             outcome = (isFresh
-                            ? Outcome.done(hasQueue ? WITHOUT_QUEUE : "")
+                            ? Outcome.done(omitted)
                             : new Outcome(
                                     Outcome.State.INCOMPLETE,
                                     "the file is complete, but may lack the latest writes: this node "
                                             + "is far behind its leader, or has none"
-                                            + (hasQueue ? "; " + WITHOUT_QUEUE : "")))
+                                            + (omitted.isEmpty() ? "" : "; " + omitted)))
                     .with(file);
             return RdbFile.head(rdb.version());
         }

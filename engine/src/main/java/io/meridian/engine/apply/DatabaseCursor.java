@@ -11,6 +11,7 @@ import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.script.FunctionLibraries.Library;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.value.StringValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,9 @@ public final class DatabaseCursor {
     private final long keyCount;
     private final long memoryBytes;
     private final boolean hasHiddenKeys;
+    private final long queueBytes;
+    private final int topics;
+    private final List<Segment> segments;
     private final KeyspaceView times;
     private final List<Library> libraries;
     private final @Nullable KeyOwnership ownership;
@@ -47,6 +51,10 @@ public final class DatabaseCursor {
         this.index = state.appliedIndex();
         this.memoryBytes = state.memoryBytes(database);
         this.hasHiddenKeys = state.databases().hiddenBytes(database) > 0;
+        this.queueBytes =
+                state.databases().hiddenBytes(database) - state.topics().memoryBytes(database);
+        this.topics = state.topics().totals(database).topics();
+        this.segments = state.topics().segments(database);
         this.keyCount = state.databases().keyCount(database);
         this.featureLevel = state.featureLevel();
         long millis = state.epochMillis();
@@ -97,6 +105,19 @@ public final class DatabaseCursor {
 
     public boolean hasHiddenKeys() {
         return hasHiddenKeys;
+    }
+
+    public boolean hasQueue() {
+        return queueBytes > 0;
+    }
+
+    /** The number of topics in the captured state. */
+    public int topics() {
+        return topics;
+    }
+
+    public List<Segment> segments() {
+        return segments;
     }
 
     public int featureLevel() {
