@@ -73,6 +73,7 @@ function RestoreDialog({ backup, onClose }: { backup: Backup; onClose: () => voi
         {formatDateTime(backup.creation_time * 1000)}. Later writes are lost. Users and settings stay.
       </p>
       <p>The message queue is replaced too, with its undelivered messages, and starts paused.</p>
+      <p>So are all topics, with their records and committed offsets.</p>
       <p className="muted">While the keys are loaded, commands get the error LOADING.</p>
     </ConfirmDialog>
   );

@@ -2,7 +2,6 @@
 package io.meridian.engine.apply;
 
 import io.meridian.engine.Args;
-import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.EntryContext;
@@ -25,7 +24,9 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.script.ScriptBudget;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.segment.SegmentKeyspace;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -272,7 +273,7 @@ final class Executor {
         }
 
         @Override
-        public Reply restoreHidden(Bytes key, Bytes value) {
+        public Reply restoreHidden(Function<SegmentKeyspace, Reply> change) {
             if (isFull) {
                 return Errors.OUT_OF_MEMORY;
             }
@@ -280,10 +281,8 @@ final class Executor {
             // Only a command for which expiry is suspended passes the restore's lock.
             keys.suspendsExpiry(true);
             try {
-                var _ = keys.keyspace(database, 0, at.epochMillis(), at.seed())
-                        .hiddenKeys()
-                        .put(key, value);
-                return Reply.OK;
+                return change.apply(
+                        keys.keyspace(database, 0, at.epochMillis(), at.seed()).hiddenKeys());
             } finally {
                 keys.suspendsExpiry(false);
             }

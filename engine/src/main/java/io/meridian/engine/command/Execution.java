@@ -7,8 +7,10 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.database.ImportProgress;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.ScriptCache;
+import io.meridian.engine.segment.SegmentKeyspace;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -112,7 +114,7 @@ public interface Execution {
          */
         Reply replay(int number, Args line);
 
-        /** Stores a hidden key of a backup, and returns OK or an error. Never offer this to clients. */
-        Reply restoreHidden(Bytes key, Bytes value);
+        /** Changes the hidden keys for a restore, and returns that reply or an error. Never offer this to clients. */
+        Reply restoreHidden(Function<SegmentKeyspace, Reply> change);
     }
 }

@@ -94,7 +94,7 @@ public final class AllCommands {
                             HashCommands.ALL, //
                             HyperLogLogCommands.ALL, //
                             ImportCommands.ALL, //
-                            RestoreCommands.all(QueueCommands::pauseRestored), //
+                            RestoreCommands.all(List.of(QueueCommands::pauseRestored, TopicCommands::afterRestore)), //
                             JsonReads.ALL, //
                             JsonUpdates.ALL, //
                             JsonWrites.ALL, //

@@ -52,6 +52,11 @@ public record Segment(
                 isSealed);
     }
 
+    /** The same content in another file. */
+    public Segment withId(long other) {
+        return new Segment(other, baseOffset, endOffset, length, hash, maxTimestamp, createdMillis, isSealed);
+    }
+
     public Segment sealed() {
         return new Segment(id, baseOffset, endOffset, length, hash, maxTimestamp, createdMillis, true);
     }

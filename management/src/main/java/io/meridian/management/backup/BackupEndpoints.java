@@ -79,7 +79,10 @@ public final class BackupEndpoints {
             String error,
 
             @Doc("How many undelivered messages the replaced queue had; -1 if it could not be read.")
-            long discardedMessages) {}
+            long discardedMessages,
+
+            @Doc("How many topics the database had when the restore replaced them.")
+            int replacedTopics) {}
 
     public BackupEndpoints(DatabaseLookup lookup, ManagedDatabases databases, DatabaseBackups backups) {
         this.lookup = lookup;
@@ -97,7 +100,7 @@ public final class BackupEndpoints {
                 job(
                                 "restoreBackup",
                                 "restore-backup",
-                                "Replaces a database's keys and functions with those of a backup.")
+                                "Replaces a database's keys, functions, queue and topics with those of a backup.")
                         .returnsOk(RestoreBackup.class, this::restore),
                 Endpoint.named("getRestore", "Shows the last restore into a database.", Permission.VIEW_DATABASES)
                         .at(HttpMethod.GET, BASE + "restore-backup/{id}")
@@ -150,7 +153,9 @@ public final class BackupEndpoints {
                 backup.getName(),
                 TimeUnit.MILLISECONDS.toSeconds(backup.getCreatedMillis()),
                 wordOf(backup.getState()),
-                parts.stream().mapToLong(BackupPartRecord::getBytes).sum(),
+                parts.stream()
+                        .mapToLong(part -> part.getBytes() + part.getSegmentBytes())
+                        .sum(),
                 Boolean.toString(backup.getIsDaily()),
                 "false",
                 parts.stream().mapToLong(BackupPartRecord::getKeys).sum(),
@@ -203,6 +208,9 @@ public final class BackupEndpoints {
         if (restore.getDiscardedMessages() != 0) {
             call.responseHeader("Meridian-Discarded-Messages", Long.toString(restore.getDiscardedMessages()));
         }
+        if (restore.getReplacedTopics() != 0) {
+            call.responseHeader("Meridian-Replaced-Topics", Integer.toString(restore.getReplacedTopics()));
+        }
     }
 
     private Restore lastRestore(ApiCall call) {
@@ -213,7 +221,8 @@ public final class BackupEndpoints {
                 TimeUnit.MILLISECONDS.toSeconds(restore.getRequestedMillis()),
                 wordOf(restore.getState()),
                 restore.getError().isEmpty() ? null : restore.getError(),
-                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getDiscardedMessages());
+                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getDiscardedMessages(),
+                restore.getState() == RestoreRecord.State.FAILED ? 0 : restore.getReplacedTopics());
     }
 
     private void delete(ApiCall call) {

@@ -139,8 +139,8 @@ final class DatabaseBackupCommand implements Runnable {
 
     @Command(
             name = "restore",
-            description =
-                    "Replaces a database's keys, functions and queue with those of a backup. This cannot be undone.",
+            description = "Replaces a database's keys, functions, queue and topics with those of a backup. "
+                    + "This cannot be undone.",
             mixinStandardHelpOptions = true,
             footer = {"", "The backup may be of any database with the same owner. " + WAITS})
     static final class Restore extends OfDatabase {
@@ -182,6 +182,10 @@ final class DatabaseBackupCommand implements Runnable {
             if (discarded != 0) {
                 out().println("undelivered messages in the queue that it replaced: "
                         + (discarded < 0 ? "unknown" : discarded));
+            }
+            if (restore.path("replaced_topics").asInt() != 0) {
+                out().println("topics that it replaced: "
+                        + restore.path("replaced_topics").asInt());
             }
         }
     }

@@ -9,10 +9,15 @@ import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.ValueCheck;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.segment.Segment;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.store.backup.GroupFiles;
+import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.backup.PartsStream;
+import io.meridian.store.backup.SegmentUpload;
+import io.meridian.store.backup.SharedSegments;
+import io.meridian.store.backup.StoredSegment;
 import io.meridian.store.backup.Target;
 import io.meridian.store.backup.UnusableException;
 import java.io.IOException;
@@ -21,20 +26,27 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of databases' backups in the cluster's backup target. Thread-safe; its methods block, and throw
  * {@link JobException}, whose messages do not reveal where the target is.
  *
  * <pre>
- * cluster/_databases/uuid/backup/file-n    the chunks of a part, each with a checksum; see GroupFiles
- *                   /_nodes/node           shows that the node uses this storage
+ * cluster/_databases/uuid/backup/file-n          the chunks of a part, each with a checksum; see GroupFiles
+ *                               /file-segments   the part's segments, if it has any
+ *                        /segments/upload-n      their pieces, which the database's backups share; see SharedSegments
+ *                   /_nodes/node                 shows that the node uses this storage
  * </pre>
  */
 final class BackupStorage implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupStorage.class);
+
     static final int CHUNK_BYTES = 4 << 20;
 
     /** A string of the maximum size with the longest key. A stream or a JSON document cannot be split either. */
@@ -85,6 +97,15 @@ final class BackupStorage implements AutoCloseable {
 
     private GroupFiles folderOf(BackupRecord backup) {
         return folder(backup.getCluster(), backup.getDatabase() + "/" + backup.getId());
+    }
+
+    private SharedSegments segmentsOf(BackupRecord backup) {
+        return SharedSegments.ofDatabase(folder(backup.getCluster(), backup.getDatabase()));
+    }
+
+    /** The name of a part's list of segments in the folder of its backup. */
+    private static String listOf(String file) {
+        return file + "-" + SharedSegments.LIST;
     }
 
     private JobException unavailable(String verb, IOException failed) {
@@ -143,11 +164,33 @@ final class BackupStorage implements AutoCloseable {
             part.setChunks(part.getChunks() + 1).setBytes(part.getBytes() + chunk.length());
         }
 
-        BackupPartRecord finish(long keys, long memoryBytes) {
-            return part.setSha256(ByteString.copyFrom(digest.digest()))
-                    .setKeys(keys)
-                    .setMemoryBytes(memoryBytes)
-                    .build();
+        /** Ends the RDB file. */
+        void endFile(long keys, long memoryBytes) {
+            part.setSha256(ByteString.copyFrom(digest.digest())).setKeys(keys).setMemoryBytes(memoryBytes);
+        }
+
+        /** @param check runs before each piece, and may throw */
+        void addSegments(int database, List<Segment> segments, HeldSegments source, Runnable check) {
+            try {
+                part.setSegmentBytes(new SegmentUpload(segmentsOf(backup), source, (_, _, _) -> check.run())
+                        .run(backup.getId() + "/" + listOf(part.getFile()), Map.of(database, segments)));
+            } catch (IOException failed) {
+                throw JobException.retryable(
+                        "node " + node + " cannot copy the topics' records to the backup storage; its log says why",
+                        failed);
+            }
+        }
+
+        /** Reads the part back, and returns it only if it can be restored. */
+        BackupPartRecord finish() {
+            BackupPartRecord written = part.build();
+            read(backup, written, new SegmentCommands.Options(0, true), (_, _) -> {});
+            return written;
+        }
+
+        /** Deletes the RDB file. The segments stay, so that the next attempt need not send them again. */
+        void discardFile() {
+            delete(backup, name -> name.startsWith(part.getFile() + "-") && !name.equals(listOf(part.getFile())));
         }
 
         /** Deletes whatever was uploaded. */
@@ -167,8 +210,14 @@ final class BackupStorage implements AutoCloseable {
     /**
      * Reads a part, checks each chunk and each value, and passes on its commands, which are the same each time. Returns
      * only if the whole part is intact and every key can be restored.
+     *
+     * @param salt makes the ids of the restored segments; see {@link SegmentCommands.Options}
      */
-    void read(BackupRecord backup, BackupPartRecord part, Commands commands) {
+    void read(BackupRecord backup, BackupPartRecord part, long salt, Commands commands) {
+        read(backup, part, new SegmentCommands.Options(salt, false), commands);
+    }
+
+    private void read(BackupRecord backup, BackupPartRecord part, SegmentCommands.Options options, Commands commands) {
         MessageDigest digest = sha256();
         GroupFiles folder = folderOf(backup);
         InputStream file = new PartsStream(part.getChunks(), number -> {
@@ -179,7 +228,12 @@ final class BackupStorage implements AutoCloseable {
         ValueCheck values =
                 new ValueCheck(FeatureLevels.LEVEL_3, Runtime.getRuntime().maxMemory() / HEAP_PER_VALUE);
         try {
-            var _ = new RdbImport(file, COMMAND_BYTES_MAX, values, receiverFor(commands)).read();
+            SharedSegments shared = segmentsOf(backup);
+            List<StoredSegment> stored = part.getSegmentBytes() == 0
+                    ? List.of()
+                    : shared.readList(backup.getId() + "/" + listOf(part.getFile()));
+            SegmentCommands segments = new SegmentCommands(shared, stored, options, commands);
+            var _ = new RdbImport(file, COMMAND_BYTES_MAX, values, receiverFor(commands, segments)).read();
         } catch (UnusableException | CorruptBytesException damaged) {
             requireSharedWith(backup, part.getNode());
             throw JobException.permanent("a file of the backup is damaged or missing", damaged);
@@ -191,7 +245,7 @@ final class BackupStorage implements AutoCloseable {
         }
     }
 
-    private static RdbImport.Receiver receiverFor(Commands commands) {
+    private static RdbImport.Receiver receiverFor(Commands commands, SegmentCommands segments) {
         return new RdbImport.Receiver() {
             @Override
             public void line(int number, List<Bytes> args) {
@@ -199,8 +253,12 @@ final class BackupStorage implements AutoCloseable {
             }
 
             @Override
-            public void hidden(Bytes key, Bytes value) {
-                commands.accept(HiddenKeyspace.NUMBER, List.of(key, value));
+            public void hidden(Bytes key, Bytes value) throws IOException {
+                if ((key.at(0) & 0xFF) == Segment.TABLE.tag()) {
+                    segments.load(key, Segment.TABLE.codec().decode(value));
+                } else {
+                    commands.accept(HiddenKeyspace.NUMBER, List.of(key, value));
+                }
             }
 
             @Override
@@ -211,7 +269,10 @@ final class BackupStorage implements AutoCloseable {
         };
     }
 
-    /** Deletes the matching files of a backup. Another cluster's files are left alone: it may still use them. */
+    /**
+     * Deletes the matching files of a backup, and then the segments that no backup names. Another cluster's files are
+     * left alone: it may still use them.
+     */
     void delete(BackupRecord backup, Predicate<String> which) {
         if (!backup.getCluster().equals(cluster)) {
             return;
@@ -223,6 +284,14 @@ final class BackupStorage implements AutoCloseable {
                     folder.delete(name);
                 }
             }
+            if (!segmentsOf(backup).deleteUnused()) {
+                throw JobException.retryable("another backup of the database is being written or deleted");
+            }
+        } catch (UnusableException unreadable) {
+            // That backup's own deletion gets here again.
+            LOG.warn(
+                    "unused segments stay until a backup with an unreadable list is deleted: {}",
+                    unreadable.getMessage());
         } catch (IOException failed) {
             throw unavailable("delete from", failed);
         }

@@ -5,12 +5,15 @@ import com.google.protobuf.ByteString;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.family.dump.RdbExport;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.Segment;
 import io.meridian.proto.BackupListRecord;
 import io.meridian.proto.BackupPartRecord;
 import io.meridian.proto.BackupRecord;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.Replica;
+import io.meridian.store.backup.HeldSegments;
 import io.meridian.store.state.DatabaseWalk;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -67,9 +70,8 @@ final class PartWriter {
         BackupStorage.Upload upload = storage.new Upload(backup, replica.group());
         BackupPartRecord part;
         try {
-            part = export(layout, upload);
-            // A backup counts as completed only if it can be restored.
-            storage.read(backup, part, (_, _) -> {});
+            write(layout, upload);
+            part = upload.finish();
         } catch (RuntimeException failed) {
             discardQuietly(upload);
             throw failed;
@@ -86,9 +88,13 @@ final class PartWriter {
         }
     }
 
-    private static void discardQuietly(BackupStorage.Upload upload) {
+    private void discardQuietly(BackupStorage.Upload upload) {
         try {
-            upload.discard();
+            if (isPending()) {
+                upload.discardFile();
+            } else {
+                upload.discard();
+            }
         } catch (JobException failed) {
             LOG.debug("the files of a failed attempt stay until their backup is complete or deleted", failed);
         }
@@ -107,7 +113,17 @@ final class PartWriter {
         }
     }
 
-    private BackupPartRecord export(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
+    private void write(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
+        try (HeldSegments held = replica.source().holdSegments()) {
+            // The walk has ended before the segments are sent, because it postpones snapshots.
+            upload.addSegments(database, export(layout, upload), held, this::requireWanted);
+        } catch (IOException closed) {
+            throw JobException.retryable("the leader of group " + replica.group() + " has stopped", closed);
+        }
+    }
+
+    /** Writes the RDB file, and returns the segments that it names. */
+    private List<Segment> export(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
         long startNanos = System.nanoTime();
         Optional<DatabaseWalk> started = replica.walk(database);
         for (; started.isEmpty(); started = replica.walk(database)) {
@@ -119,15 +135,19 @@ final class PartWriter {
                 requireWanted();
                 upload.add(chunk);
             });
-            return upload.finish(rdb.keys(), walk.cursor().memoryBytes());
+            upload.endFile(rdb.keys(), walk.cursor().memoryBytes());
+            return replica.group().equals(layout.main()) ? walk.cursor().segments() : List.of();
         }
     }
 
-    private void requireWanted() {
-        boolean isPending = BackupLists.find(context.lists().of(database), backup.getId())
+    private boolean isPending() {
+        return BackupLists.find(context.lists().of(database), backup.getId())
                 .filter(now -> now.getState() == BackupRecord.State.PENDING)
                 .isPresent();
-        if (!isPending || !tenure.isHeld()) {
+    }
+
+    private void requireWanted() {
+        if (!isPending() || !tenure.isHeld()) {
             throw JobException.retryable("the backup was deleted, or group " + replica.group() + " has another leader");
         }
     }

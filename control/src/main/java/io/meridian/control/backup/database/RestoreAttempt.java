@@ -5,6 +5,7 @@ import io.meridian.control.common.ControlException;
 import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.EntryContext;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
@@ -21,6 +22,7 @@ import io.meridian.proto.RestoreRecord;
 import io.meridian.store.Replica;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +93,7 @@ final class RestoreAttempt {
             verify();
             if (locks.values().stream().noneMatch(RestoreLock::isHeld)) {
                 recordDiscardedMessages();
+                recordReplacedTopics();
             }
         }
         // Once clients may have been admitted, a group without a trace of this restore may have their later writes.
@@ -105,7 +108,11 @@ final class RestoreAttempt {
             }
         });
         if (!loaders.isEmpty()) {
-            load(loaders);
+            // A request that is repeated much later has the same id, but not the same revision.
+            load(
+                    loaders,
+                    EntryContext.mix(id)
+                            + Objects.requireNonNull(locks.get(layout.main())).revision());
             update(restore -> restore.setIsLoaded(true));
             loaders.values().forEach(GroupLoader::unlock);
         }
@@ -151,14 +158,13 @@ final class RestoreAttempt {
             throw JobException.permanent("the nodes lack the memory for the backup's " + bytes + " bytes");
         }
         // The keys are written twice: to the log, and to the snapshot that replaces it.
-        long diskBytes = 2
-                * backup.getPartsList().stream()
-                        .mapToLong(BackupPartRecord::getBytes)
-                        .sum();
+        long diskBytes = backup.getPartsList().stream()
+                .mapToLong(part -> 2 * part.getBytes() + part.getSegmentBytes())
+                .sum();
         if (!context.store().hasDiskSpaceFor(diskBytes)) {
             throw JobException.permanent("the nodes lack " + diskBytes + " bytes of disk space for the restore");
         }
-        backup.getPartsList().forEach(part -> context.storage().read(backup, part, (_, _) -> {}));
+        backup.getPartsList().forEach(part -> context.storage().read(backup, part, 0, (_, _) -> {}));
     }
 
     /** The backup's queue replaces the database's, whose owner must learn what that has cost. */
@@ -170,6 +176,18 @@ final class RestoreAttempt {
                     "the restore into database #{} replaces a queue with {} undelivered messages",
                     database,
                     count == UNKNOWN ? "an unknown number of" : count);
+        }
+    }
+
+    private void recordReplacedTopics() {
+        int[] topics = {0};
+        main.readCounters(database, keys -> {
+            topics[0] = keys.topics().totals(database).topics();
+            return Reply.OK;
+        });
+        if (topics[0] != job.getReplacedTopics()) {
+            update(restore -> restore.setReplacedTopics(topics[0]));
+            LOG.warn("the restore into database #{} replaces {} topics", database, topics[0]);
         }
     }
 
@@ -225,11 +243,11 @@ final class RestoreAttempt {
         return lock;
     }
 
-    private void load(Map<String, GroupLoader> loaders) {
+    private void load(Map<String, GroupLoader> loaders, long salt) {
         for (BackupPartRecord part : job.getBackup().getPartsList()) {
-            context.storage().read(job.getBackup(), part, (number, args) -> {
+            context.storage().read(job.getBackup(), part, salt, (number, args) -> {
                 // Every group has the functions. Each other command names its key first.
-                boolean isHidden = number == HiddenKeyspace.NUMBER;
+                boolean isHidden = number == HiddenKeyspace.NUMBER || number == RestoreCommands.BATCH_NUMBER;
                 if (!isHidden && args.getFirst().isWord("FUNCTION")) {
                     loaders.values().forEach(loader -> loader.add(number, args));
                 } else {

@@ -89,7 +89,7 @@ public final class RdbImport {
         void skipped(long number, Bytes key, String reason);
 
         /** Receives a hidden key, which only the backup of a database has. */
-        default void hidden(Bytes key, Bytes value) {}
+        default void hidden(Bytes key, Bytes value) throws IOException {}
 
         /** The reason why this FUNCTION LOAD would fail, in which case the library is skipped. */
         default Optional<String> libraryError(List<Bytes> args) {
@@ -207,15 +207,15 @@ public final class RdbImport {
         }
     }
 
-    private void readHidden(Bytes field) {
-        Bytes name = Bytes.of("(a part of the queue)");
+    private void readHidden(Bytes field) throws IOException {
+        Bytes name = Bytes.of("(a part of the queue or the topics)");
         if (field.isEmpty() || field.length() > lineBytesMax - LINE_BYTES) {
             receiver.skipped(0, name, tooLong(in.decompressedBytes()));
             return;
         }
         ByteReader parts = new ByteReader(field);
         if (parts.varint() > check.groupLevel()) {
-            receiver.skipped(0, name, "a newer version of Meridian has written the queue");
+            receiver.skipped(0, name, "a newer version of Meridian has written the queue or the topics");
         } else {
             receiver.hidden(parts.bytes(), parts.bytes());
         }

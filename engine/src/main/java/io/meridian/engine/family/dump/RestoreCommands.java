@@ -26,6 +26,9 @@ import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentKeyspace;
 import io.meridian.engine.usage.MeteredKeyspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * and return the group's encoded {@link RestoreLock} whether or not they have changed it.
  */
 public final class RestoreCommands {
+    /** The number of a command that appends a record batch to a segment; see {@link #loadLine}. */
+    public static final int BATCH_NUMBER = HiddenKeyspace.NUMBER + 1;
+
     private static final String SINCE = "0.3.0";
     private static final Flag[] INTERNAL = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI};
 
@@ -50,14 +56,16 @@ public final class RestoreCommands {
 
     private static final Flag[] LOAD = {Flag.FROM_NODES, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.RUNS_COMMANDS};
 
+    private static final Reply BAD_BATCH = new Reply.Failure("ERR a record batch is malformed, or has no segment");
+
     private RestoreCommands() {}
 
     /**
      * The commands.
      *
-     * @param onRestored adapts the hidden keys that a restore has loaded, in the step that admits clients again
+     * @param onRestored adapt the hidden keys that a restore has loaded, in the step that admits clients again
      */
-    public static List<Command> all(Consumer<MeteredKeyspace> onRestored) {
+    public static List<Command> all(List<Consumer<MeteredKeyspace>> onRestored) {
         return Stream.<Command>of(
                         MERIDIAN.write(
                                 "MERIDIAN|RESTORE-LOCK", 7, KeySpec.NONE, SINCE, RestoreCommands::lock, INTERNAL),
@@ -100,7 +108,8 @@ public final class RestoreCommands {
     /**
      * Builds the command that runs an {@link ImportBatch} if exactly {@code before} commands have been applied. It may
      * stop early; if the first command fails, its error is the reply. A command with the number
-     * {@link HiddenKeyspace#NUMBER} is a hidden key and its value.
+     * {@link HiddenKeyspace#NUMBER} is a hidden key and its value. One with {@link #BATCH_NUMBER} is the hidden key of
+     * a segment and its next record batch.
      */
     public static Args loadLine(long id, long before, Bytes batch) {
         return line("LOAD", id, Numbers.format(before), batch);
@@ -188,19 +197,43 @@ public final class RestoreCommands {
                 return reply(now);
             }
             Execution.Importing importing = execution.importing();
-            Reply applied = ImportCommands.replay(
-                    execution,
-                    batch,
-                    (number, line) -> number == HiddenKeyspace.NUMBER && line.count() == 2
-                            ? importing.restoreHidden(line.bytesAt(0), line.bytesAt(1))
-                            : importing.replay(number, line));
+            Reply applied = ImportCommands.replay(execution, batch, (number, line) -> replay(importing, number, line));
             return applied instanceof Reply.Int(long count)
                     ? put(execution.keys(), now.at(Stage.LOADING, before + count))
                     : applied;
         };
     }
 
-    private static Mutation unlock(Args args, Consumer<MeteredKeyspace> onRestored) {
+    private static Reply replay(Execution.Importing importing, int number, Args line) {
+        if (number == HiddenKeyspace.NUMBER && line.count() == 2) {
+            return importing.restoreHidden(keys -> {
+                var _ = keys.put(line.bytesAt(0), line.bytesAt(1));
+                return Reply.OK;
+            });
+        }
+        return number == BATCH_NUMBER && line.count() == 2
+                ? importing.restoreHidden(keys -> append(keys, line.bytesAt(0), line.bytesAt(1)))
+                : importing.replay(number, line);
+    }
+
+    /** The row grows with the file, so that no snapshot or backup meanwhile names bytes that do not exist. */
+    private static Reply append(SegmentKeyspace keys, Bytes key, Bytes batch) {
+        Bytes row = key.isEmpty() || (key.at(0) & 0xFF) != Segment.TABLE.tag() ? null : keys.get(key);
+        try {
+            BatchHeader header = BatchHeader.of(batch);
+            if (row == null || header.totalBytes() != batch.length()) {
+                return BAD_BATCH;
+            }
+            Segment before = Segment.TABLE.codec().decode(row);
+            var _ = keys.put(key, Segment.TABLE.codec().encode(before.with(header)));
+            keys.append(before, header, batch.slice(BatchHeader.BYTES, batch.length()));
+            return Reply.OK;
+        } catch (CorruptBytesException _) {
+            return BAD_BATCH;
+        }
+    }
+
+    private static Mutation unlock(Args args, List<Consumer<MeteredKeyspace>> onRestored) {
         long id = args.longAt(2);
         long commands = args.longAt(3);
         return (keys, _) -> {
@@ -211,7 +244,7 @@ public final class RestoreCommands {
             Reply released = release(keys, now.at(Stage.RESTORED, commands));
             KeyOwnership partial = keys.partialOwnership();
             if (keys.hiddenBytes() > 0 && (partial == null || partial.isMain())) {
-                onRestored.accept(keys.hiddenKeys());
+                onRestored.forEach(adapt -> adapt.accept(keys.hiddenKeys()));
             }
             return released;
         };

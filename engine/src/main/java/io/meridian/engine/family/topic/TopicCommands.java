@@ -11,8 +11,11 @@ import io.meridian.engine.family.operation.OperationCommands;
 import io.meridian.engine.family.operation.OperationCommands.Kind;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.segment.SegmentKeyspace;
+import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.TopicState;
+import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.util.List;
 
@@ -44,6 +47,16 @@ public final class TopicCommands {
     /** A database's topics, for one command. */
     public static TopicState stateOf(KeyspaceView keys, TopicLimits limits) {
         return new TopicState(keys.hiddenKeys(), limits, TopicOperations.EXTENSIONS);
+    }
+
+    /** Adapts the topics that a restore has loaded into a running database, whose clients have seen later states. */
+    public static void afterRestore(SegmentKeyspace keys) {
+        TopicState state = new TopicState(keys, TopicLimits.DEFAULT, TopicOperations.EXTENSIONS);
+        if (state.totals().lastNumber() > 0) {
+            var _ = state.apply(new RaiseEpoch());
+            // The backup may have the token of the running coordinator, which remembers the replaced groups.
+            var _ = state.apply(new CoordinatorOperations.ClaimGroups());
+        }
     }
 
     private static Command.Query read(Args args) {

@@ -226,7 +226,7 @@ class QueueBackupTest {
         queue.publish(spec("a"));
 
         assertThat(new Loader().read(write(true), FeatureLevels.LEVEL_2).problems)
-                .containsOnly("a newer version of Meridian has written the queue");
+                .containsOnly("a newer version of Meridian has written the queue or the topics");
     }
 
     @Test
