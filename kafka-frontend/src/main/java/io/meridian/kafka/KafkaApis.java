@@ -5,9 +5,12 @@ import io.meridian.kafka.admin.AdminApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.cluster.ClusterApis;
+import io.meridian.kafka.fetch.FetchApi;
+import io.meridian.kafka.fetch.OffsetApis;
 import io.meridian.kafka.group.FindCoordinator;
 import io.meridian.kafka.group.GroupApis;
 import io.meridian.kafka.group.GroupCoordinator;
+import io.meridian.kafka.produce.ProduceApi;
 import io.meridian.kafka.transaction.TransactionApis;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +22,9 @@ public final class KafkaApis {
     public static List<KafkaApi> of(KafkaNode node, GroupCoordinator groups) {
         List<KafkaApi> apis = new ArrayList<>();
         // Producing and fetching.
+        apis.add(ProduceApi.api());
+        apis.add(FetchApi.api());
+        apis.addAll(OffsetApis.ALL);
 
         // The cluster and the administration of topics.
         apis.addAll(ClusterApis.of(node));

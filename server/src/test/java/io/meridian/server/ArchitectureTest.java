@@ -89,7 +89,8 @@ final class ArchitectureTest {
             queue.schedule queue.dispatch queue.manage
             queue.publish queue.gateway queue
 
-            kafka.api kafka.admin kafka.cluster kafka.maintenance kafka.session
+            kafka.api kafka.record kafka.admin kafka.cluster kafka.produce kafka.fetch
+            kafka.maintenance kafka.session
             kafka.leader kafka.group.shard kafka.group kafka.transaction
             kafka.wire kafka
 

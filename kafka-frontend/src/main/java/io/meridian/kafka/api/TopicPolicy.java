@@ -3,6 +3,7 @@ package io.meridian.kafka.api;
 
 import io.meridian.engine.topic.model.CommandPolicy;
 import io.meridian.engine.topic.model.TopicLimits;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
  * The operator's settings for one database's topics.
@@ -12,6 +13,16 @@ import io.meridian.engine.topic.model.TopicLimits;
  */
 public record TopicPolicy(TopicLimits limits, boolean createsTopics, int defaultPartitions) {
     public static final TopicPolicy DEFAULT = new TopicPolicy(TopicLimits.DEFAULT, true, 1);
+
+    private static final int REQUEST_PARTITIONS_MAX = 10_000;
+
+    /** Refuses a request that names far more partitions than the database may have. */
+    public void checkRequestSize(int partitions) {
+        int max = Math.max(REQUEST_PARTITIONS_MAX, limits.partitions());
+        if (partitions > max) {
+            throw new InvalidRequestException("a request may name at most " + max + " partitions");
+        }
+    }
 
     /** These settings as the TOPIC commands carry them. */
     public CommandPolicy forCommands() {

@@ -6,7 +6,9 @@ import io.meridian.engine.codec.Codec;
 import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.FindSegment;
 import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.TopicExtension;
@@ -32,7 +34,7 @@ public final class TopicOperations {
             "topic operation",
             Stream.<List<Class<?>>>of(
                     // Producing and consuming.
-                    List.of(Append.class, ReadPartitions.class),
+                    List.of(Append.class, ReadPartitions.class, ReadBounds.class, FindSegment.class),
 
                     // Failovers and restores.
                     List.of(RaiseEpoch.class),

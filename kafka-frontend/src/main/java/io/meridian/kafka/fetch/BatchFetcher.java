@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.fetch;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.topic.ReadPartitions;
+import io.meridian.engine.topic.model.TopicError;
+import io.meridian.kafka.api.KafkaErrors;
+import io.meridian.kafka.api.TopicRights;
+import io.meridian.kafka.api.TopicSession;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Fetches batches from the nearest replica, and waits for them if there are too few. For the session's thread.
+ *
+ * <p>That replica may lag. A consumer resets its position when it is told that its offset or its topic does not exist,
+ * so only a linearizable read may say so.
+ */
+public record BatchFetcher(TopicSession session, FetchMemory memory) {
+    private static final long WAIT_MILLIS_MAX = 60_000;
+
+    /** The errors that a later state may not give. */
+    private static final Set<Errors> DOUBTFUL = EnumSet.of(
+            Errors.UNKNOWN_TOPIC_OR_PARTITION,
+            Errors.UNKNOWN_TOPIC_ID,
+            Errors.OFFSET_OUT_OF_RANGE,
+            Errors.UNKNOWN_LEADER_EPOCH);
+
+    /** Returns an item for each position. An error in one partition ends the wait for all. */
+    public List<FetchedBatches> fetch(List<FetchPosition> positions, FetchOptions options) {
+        session.policy().checkRequestSize(positions.size());
+        if (positions.isEmpty()) {
+            return List.of();
+        }
+        List<FetchedBatches> found = await(positions, options);
+        BatchLoader loader = new BatchLoader(session, memory, options);
+        if (!loader.hasAny(positions, found)) {
+            return found;
+        }
+        return loader.load(positions, found).orElseGet(() -> {
+            // Retention or compaction has removed a segment since it was found.
+            List<FetchedBatches> again = find(positions);
+            return loader.load(positions, again).orElse(again);
+        });
+    }
+
+    private List<FetchedBatches> await(List<FetchPosition> positions, FetchOptions options) {
+        long startNanos = System.nanoTime();
+        List<FetchedBatches> found = find(positions);
+        if (options.waitMillis() <= 0 || isEnough(positions, found, options)) {
+            return found;
+        }
+        List<Long> topics =
+                found.stream().map(each -> each.state().topicNumber()).toList();
+        try (TopicSession.Watch watch = session.watch(topics)) {
+            long leftMillis;
+            do {
+                found = find(positions);
+                leftMillis = Math.min(options.waitMillis(), WAIT_MILLIS_MAX)
+                        - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            } while (leftMillis > 0 && !isEnough(positions, found, options) && watch.await(leftMillis));
+        }
+        return found;
+    }
+
+    private static boolean isEnough(List<FetchPosition> positions, List<FetchedBatches> found, FetchOptions options) {
+        long bytes = 0;
+        for (int i = 0; i < found.size(); i++) {
+            if (found.get(i).isFailed()) {
+                return true;
+            }
+            bytes += BatchLoader.estimateBytes(positions.get(i), found.get(i).state(), options);
+        }
+        return bytes >= Math.min(options.bytesMin(), BatchLoader.BYTES_MAX);
+    }
+
+    /** Finds the state of each partition, or its error, without reading records. */
+    private List<FetchedBatches> find(List<FetchPosition> positions) {
+        ReadPartitions query = new ReadPartitions(positions.stream()
+                .map(each -> new ReadPartitions.Position(each.topic(), each.partition(), each.offset()))
+                .toList());
+        List<FetchedBatches> nearest = judge(positions, session.read(query));
+        if (nearest.stream().noneMatch(each -> DOUBTFUL.contains(each.error()))) {
+            return nearest;
+        }
+        try {
+            return judge(positions, session.readLatest(query));
+        } catch (CommandException unconfirmed) {
+            FetchedBatches failed = FetchedBatches.failed(
+                    KafkaErrors.of(unconfirmed, ApiKeys.FETCH).error());
+            return nearest.stream()
+                    .map(each -> DOUBTFUL.contains(each.error()) ? failed : each)
+                    .toList();
+        }
+    }
+
+    private List<FetchedBatches> judge(List<FetchPosition> positions, List<ReadPartitions.Result> states) {
+        // Asked for after each query, because the rights may have changed during a wait.
+        TopicRights rights = session.rights();
+        Map<String, Boolean> allowed = new HashMap<>();
+        List<FetchedBatches> found = new ArrayList<>(positions.size());
+        for (int i = 0; i < positions.size(); i++) {
+            FetchPosition position = positions.get(i);
+            ReadPartitions.Result state = states.get(i);
+            String name =
+                    position.topic().hasId() ? state.topic() : position.topic().name();
+            found.add(
+                    name.isEmpty() || allowed.computeIfAbsent(name, rights::mayConsume)
+                            ? new FetchedBatches(errorOf(position, state), state, Bytes.EMPTY)
+                            : FetchedBatches.failed(Errors.TOPIC_AUTHORIZATION_FAILED));
+        }
+        return found;
+    }
+
+    private static Errors errorOf(FetchPosition position, ReadPartitions.Result state) {
+        if (state.error() != TopicError.NONE) {
+            return KafkaErrors.of(state.error());
+        }
+        // First, because after a failover the consumer must look for a truncation instead of resetting.
+        Errors epochError = LeaderEpochs.check(position.leaderEpoch(), state.epoch());
+        if (epochError != Errors.NONE) {
+            return epochError;
+        }
+        boolean isInRange = position.offset() >= state.startOffset() && position.offset() <= state.endOffset();
+        return isInRange ? Errors.NONE : Errors.OFFSET_OUT_OF_RANGE;
+    }
+}

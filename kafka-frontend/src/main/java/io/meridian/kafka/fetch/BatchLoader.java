@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.fetch;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader;
+import io.meridian.engine.topic.ReadPartitions;
+import io.meridian.kafka.api.KafkaErrors;
+import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.record.Batches;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads the batches of one fetch from their segments, within its byte limits and the memory that it is granted. */
+final class BatchLoader {
+    /** The limit for one fetch, whatever its client allows. A larger response would only hold memory for longer. */
+    static final int BYTES_MAX = 8 << 20;
+
+    private final TopicSession session;
+    private final FetchMemory memory;
+    private final FetchOptions options;
+
+    // What the fetch may still read, and whether it has read nothing yet.
+    private int leftBytes;
+    private boolean isEmpty;
+
+    BatchLoader(TopicSession session, FetchMemory memory, FetchOptions options) {
+        this.session = session;
+        this.memory = memory;
+        this.options = options;
+    }
+
+    /**
+     * The bytes that a position has to read, assuming that the records of a segment are equally large. It is 0 only if
+     * there are none.
+     */
+    static long estimateBytes(FetchPosition position, ReadPartitions.Result state, FetchOptions options) {
+        double bytes = 0;
+        for (Segment segment : state.segments()) {
+            long offsets = Math.min(segment.endOffset(), limitOf(state, options))
+                    - Math.max(segment.baseOffset(), position.offset());
+            if (offsets > 0) {
+                bytes += (double) segment.length() * offsets / (segment.endOffset() - segment.baseOffset());
+            }
+        }
+        boolean hasMoreSegments = bytes > 0 && state.segments().getLast().endOffset() < limitOf(state, options);
+        return hasMoreSegments ? BYTES_MAX : (long) Math.ceil(bytes);
+    }
+
+    private static long limitOf(ReadPartitions.Result state, FetchOptions options) {
+        return options.isCommittedOnly() ? state.committedLimit() : state.endOffset();
+    }
+
+    boolean hasAny(List<FetchPosition> positions, List<FetchedBatches> found) {
+        return IntStream.range(0, found.size()).anyMatch(i -> hasRecords(positions.get(i), found.get(i)));
+    }
+
+    private boolean hasRecords(FetchPosition position, FetchedBatches found) {
+        return !found.isFailed() && estimateBytes(position, found.state(), options) > 0;
+    }
+
+    /** Adds the batches to the partitions that were found. Returns nothing if one of the segments has been deleted. */
+    Optional<List<FetchedBatches>> load(List<FetchPosition> positions, List<FetchedBatches> found) {
+        long wanted = 0;
+        for (int i = 0; i < found.size(); i++) {
+            if (hasRecords(positions.get(i), found.get(i))) {
+                long stored = found.get(i).state().segments().stream()
+                        .mapToLong(Segment::length)
+                        .sum();
+                wanted += Math.clamp(positions.get(i).bytesMax(), 0, stored);
+            }
+        }
+        leftBytes = memory.reserve(Math.clamp(Math.min(wanted, options.bytesMax()), 1, BYTES_MAX));
+        if (leftBytes == 0) {
+            return Optional.of(found);
+        }
+        isEmpty = true;
+        List<FetchedBatches> loaded = new ArrayList<>(found.size());
+        for (int i = 0; i < found.size(); i++) {
+            FetchedBatches each = found.get(i);
+            try {
+                loaded.add(
+                        hasRecords(positions.get(i), each)
+                                ? new FetchedBatches(Errors.NONE, each.state(), read(positions.get(i), each.state()))
+                                : each);
+            } catch (NoSuchFileException _) {
+                return Optional.empty();
+            } catch (IOException unreadable) {
+                loaded.add(FetchedBatches.failed(
+                        KafkaErrors.of(unreadable, ApiKeys.FETCH).error()));
+            }
+        }
+        return Optional.of(loaded);
+    }
+
+    private Bytes read(FetchPosition position, ReadPartitions.Result state) throws IOException {
+        long untilOffset = limitOf(state, options);
+        int bytesMax = Math.clamp(position.bytesMax(), 0, leftBytes);
+        Bytes batches = Bytes.EMPTY;
+        for (Segment segment : state.segments()) {
+            Bytes more;
+            try {
+                more = read(segment, position.offset(), untilOffset, bytesMax - batches.length());
+            } catch (IOException unreadable) {
+                if (batches.isEmpty()) {
+                    throw unreadable;
+                }
+                // The consumer meets the failure when it gets there.
+                break;
+            }
+            batches = concatenate(batches, more);
+            leftBytes = Math.max(0, leftBytes - more.length());
+            isEmpty &= more.isEmpty();
+            // A segment's last batch ends where the segment does. Going on from an earlier one would skip records.
+            if (more.isEmpty()
+                    || segment.endOffset() >= untilOffset
+                    || BatchHeader.of(Batches.split(more).getLast()).endOffset() < segment.endOffset()) {
+                break;
+            }
+        }
+        return batches;
+    }
+
+    private Bytes read(Segment segment, long fromOffset, long untilOffset, int bytesMax) throws IOException {
+        SegmentReader reader = session.segments();
+        SegmentReader.Location location = session.locate(segment);
+        Bytes batches = bytesMax < BatchHeader.BYTES
+                ? Bytes.EMPTY
+                : reader.read(location, new SegmentReader.Range(fromOffset, untilOffset, bytesMax, false));
+        // The first batch of a fetch is returned whatever the limits are, but it needs memory too.
+        if (batches.isEmpty() && isEmpty) {
+            if (memory.reserve((int) Math.min(segment.length(), BYTES_MAX)) > 0) {
+                return reader.read(location, new SegmentReader.Range(fromOffset, untilOffset, 0, true));
+            }
+            // The other partitions would each wait for memory in vain.
+            isEmpty = false;
+        }
+        return batches;
+    }
+
+    private static Bytes concatenate(Bytes first, Bytes second) {
+        if (first.isEmpty() || second.isEmpty()) {
+            return first.isEmpty() ? second : first;
+        }
+        byte[] both = new byte[first.length() + second.length()];
+        first.copyTo(both, 0);
+        second.copyTo(both, first.length());
+        return Bytes.of(both);
+    }
+}

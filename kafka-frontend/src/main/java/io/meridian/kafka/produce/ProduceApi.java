@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.produce;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.model.Topic;
+import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.api.KafkaCall;
+import io.meridian.kafka.api.KafkaErrors;
+import io.meridian.kafka.api.TopicRights;
+import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.record.BatchChecker;
+import io.meridian.kafka.record.Batches;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves Produce. A request's valid batches become one write, and the connection's next request starts as soon as that
+ * is submitted. Every value of {@code acks} is as durable as {@code all}.
+ */
+public final class ProduceApi {
+    private static final int VERSION_MAX = 11;
+    private static final int VERSION_WITH_ZSTD = 7;
+
+    private static final ApiError OVERTAKING =
+            new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
+
+    private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    private final DecompressionPermits permits = new DecompressionPermits();
+
+    /** A batch that has passed the checks, and the place of its outcome in the response. */
+    private record Accepted(Append.Batch batch, ProduceOrder.Ticket ticket, PartitionProduceResponse response) {}
+
+    private ProduceApi() {}
+
+    public static KafkaApi api() {
+        return new KafkaApi(ApiKeys.PRODUCE, 0, VERSION_MAX, new ProduceApi()::start);
+    }
+
+    private CompletableFuture<ProduceResponseData> start(KafkaCall call) {
+        ProduceRequestData request = (ProduceRequestData) call.request().data();
+        if (request.acks() == 0) {
+            call.omitResponse();
+        }
+        call.session()
+                .policy()
+                .checkRequestSize(request.topicData().stream()
+                        .mapToInt(topic -> topic.partitionData().size())
+                        .sum());
+        ProduceResponseData response = new ProduceResponseData();
+        List<Accepted> accepted = check(call, request, response);
+        return append(call.session(), request.transactionalId(), accepted).thenApply(_ -> {
+            // Without a response, only a closed connection makes the producer refresh its metadata.
+            if (request.acks() == 0 && hasError(response)) {
+                call.disconnect();
+            }
+            return response;
+        });
+    }
+
+    /** Adds all partitions to the response, and sets the errors of those that are refused here. */
+    private List<Accepted> check(KafkaCall call, ProduceRequestData request, ProduceResponseData response) {
+        TopicRights rights = call.session().rights();
+        int database = call.session().access().databaseId();
+        BatchChecker checker = new BatchChecker(call.version() >= VERSION_WITH_ZSTD);
+        List<Accepted> accepted = new ArrayList<>();
+        for (TopicProduceData topic : request.topicData()) {
+            Errors refusal = refusalOf(request, rights, topic.name());
+            TopicProduceResponse outcomes = new TopicProduceResponse().setName(topic.name());
+            response.responses().add(outcomes);
+            for (PartitionProduceData partition : topic.partitionData()) {
+                PartitionProduceResponse outcome = new PartitionProduceResponse()
+                        .setIndex(partition.index())
+                        .setBaseOffset(-1)
+                        .setErrorCode(refusal.code());
+                outcomes.partitionResponses().add(outcome);
+                if (refusal != Errors.NONE) {
+                    continue;
+                }
+                Bytes bytes = partition.records() instanceof MemoryRecords records
+                        ? Batches.bytesOf(records.buffer())
+                        : Bytes.EMPTY;
+                try {
+                    Supplier<Append.Batch> check = () -> checker.check(topic.name(), partition.index(), bytes);
+                    Append.Batch batch = Batches.isCompressed(bytes) ? permits.run(database, check) : check.get();
+                    order.admit(call.context().connectionId(), batch)
+                            .ifPresentOrElse(
+                                    ticket -> accepted.add(new Accepted(batch, ticket, outcome)),
+                                    () -> fail(outcome, OVERTAKING));
+                } catch (ApiException invalid) {
+                    fail(outcome, KafkaErrors.of(invalid));
+                }
+            }
+        }
+        return accepted;
+    }
+
+    private static Errors refusalOf(ProduceRequestData request, TopicRights rights, String topic) {
+        if (request.acks() < -1 || request.acks() > 1) {
+            return Errors.INVALID_REQUIRED_ACKS;
+        }
+        if (request.transactionalId() != null && !rights.mayTransact(request.transactionalId())) {
+            return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        }
+        if (!Topic.isValidName(topic)) {
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        return rights.mayProduce(topic) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
+    }
+
+    private CompletableFuture<Void> append(
+            TopicSession session, @Nullable String transactionalId, List<Accepted> accepted) {
+        if (accepted.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Append append = new Append(
+                accepted.stream().map(Accepted::batch).toList(), Objects.requireNonNullElse(transactionalId, ""));
+        CompletableFuture<Void> reported = session.submit(append).handle((results, failure) -> {
+            if (failure == null) {
+                report(accepted, results);
+            } else {
+                report(accepted, KafkaErrors.of(failure));
+            }
+            return null;
+        });
+        accepted.forEach(each -> order.submitted(each.ticket, reported));
+        return reported;
+    }
+
+    private void report(List<Accepted> accepted, List<Append.Result> results) {
+        for (int i = 0; i < results.size(); i++) {
+            Accepted each = accepted.get(i);
+            Append.Result result = results.get(i);
+            each.response
+                    .setBaseOffset(result.baseOffset())
+                    .setLogAppendTimeMs(result.appendMillis())
+                    .setLogStartOffset(result.startOffset());
+            result.refusal().ifPresent(refusal -> {
+                fail(each.response, KafkaErrors.of(refusal));
+                order.refused(each.ticket);
+            });
+        }
+    }
+
+    private void report(List<Accepted> accepted, ApiError error) {
+        boolean isRetriable = error.error().exception() instanceof RetriableException;
+        for (Accepted each : accepted) {
+            fail(each.response, error);
+            if (isRetriable) {
+                order.failedTemporarily(each.ticket);
+            } else {
+                order.refused(each.ticket);
+            }
+        }
+    }
+
+    private static void fail(PartitionProduceResponse response, ApiError error) {
+        response.setErrorCode(error.error().code()).setErrorMessage(error.message());
+    }
+
+    private static boolean hasError(ProduceResponseData response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream())
+                .anyMatch(partition -> partition.errorCode() != Errors.NONE.code());
+    }
+}
