@@ -41,7 +41,7 @@ final class ArchitectureTest {
             lua.library.binary lua.library
 
             engine engine.codec engine.lock engine.ordered engine.segment engine.value engine.rdb engine.acl engine.pubsub engine.eviction engine.memory engine.notify
-            engine.topic.model engine.database engine.placement engine.queue.model engine.usage
+            engine.topic.model engine.topic.capture engine.database engine.placement engine.queue.model engine.usage
             engine.script engine.keyspace engine.option engine.command
             engine.topic engine.topic.bridge
             engine.collection engine.report engine.entry engine.apply engine.family.string engine.family.bitmap

@@ -181,8 +181,11 @@ public final class EntryCursor {
                     }
                     case Section.Writes writes -> writes(writes, batch, timer);
                 };
+        // For the keys that have expired or were evicted.
+        state.items().feeds().record(epochMillis, seed);
         next++;
         if (next == sections.size()) {
+            state.items().feeds().endEntry(epochMillis, seed);
             state.end(index);
         }
         return replies;

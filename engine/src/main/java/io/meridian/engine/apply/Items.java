@@ -28,6 +28,7 @@ import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.report.ScriptReport;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.topic.bridge.FeedWriter;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class Items {
     private final GroupKeys keys;
     private final Executor executor;
     private final Rehearsal rehearsal;
+    private final FeedWriter feeds;
     private final KeyPrefetcher prefetcher;
     // Both are reused for every item, to avoid allocation.
     private final ItemReader reader = new ItemReader();
@@ -57,6 +59,7 @@ final class Items {
         this.keys = keys;
         this.executor = new Executor(commands, keys);
         this.rehearsal = new Rehearsal(commands, keys);
+        this.feeds = new FeedWriter(commands, keys);
         this.prefetcher = keys.prefetcher();
     }
 
@@ -116,6 +119,9 @@ final class Items {
     Reply apply(ByteReader in, EntryContext at) {
         int start = in.at();
         ItemReader.Content item = reader.next(in);
+        if (feeds.hasPending() && isFromNodes(item)) {
+            feeds.append(at.epochMillis(), at.seed());
+        }
         executor.beginItem(in.at() - start);
         int database = reader.database();
         Residency residency = keys.residency();
@@ -143,6 +149,7 @@ final class Items {
                 };
         residency.leave();
         keys.budget().endItem();
+        feeds.record(at.epochMillis(), at.seed());
         keys.scriptWork().chargeUnits(keys.workUnits() - unitsBefore);
         keys.scriptWork().endItem();
         if (outcomes != null) {
@@ -150,6 +157,19 @@ final class Items {
         }
         keys.published().clear();
         return reply;
+    }
+
+    /** Whether an item has an internal command. Only those change or delete topics, or move or lock a database. */
+    private boolean isFromNodes(ItemReader.Content item) {
+        return switch (item) {
+            case ItemReader.Line line ->
+                commands.requireAgain(line.args()).spec().has(Flag.FROM_NODES);
+            case Transaction transaction -> has(transaction, spec -> spec.has(Flag.FROM_NODES));
+        };
+    }
+
+    FeedWriter feeds() {
+        return feeds;
     }
 
     /** Whether an item runs while its database is being restored: a node's own command, PUBLISH, or an ACL change. */

@@ -119,6 +119,11 @@ public final class Permissions {
                 }
             }
         }
+        // A change feed shows the names and the values of keys, so it is only for users who could copy them anyway.
+        if (!allowsNamed(commands, table, "SCAN") || !allowsNamed(commands, table, "DUMP")) {
+            table.named("TOPIC.FEED|ADD")
+                    .ifPresent(add -> commands.clear(add.spec().id()));
+        }
         List<Keys> keys = new ArrayList<>();
         for (KeyRules.Pattern pattern : selector.keys().patterns()) {
             boolean isAll = pattern.glob().equals(Bytes.of("*"));
@@ -132,6 +137,12 @@ public final class Permissions {
                 selector.channels().isAll(),
                 selector.channels().patterns(),
                 selector.channels().patterns().stream().map(Glob::of).toList());
+    }
+
+    private static boolean allowsNamed(BitSet commands, CommandTable table, String name) {
+        return table.named(name)
+                .filter(command -> commands.get(command.spec().id()))
+                .isPresent();
     }
 
     /** The command in a first-argument rule such as {@code +select|1}; empty for other rules. */
@@ -233,12 +244,18 @@ public final class Permissions {
         return new Denial(reason, user, what.copy());
     }
 
-    /** A command that writes to a topic names it first, and needs write access to the key {@code topic:<name>}. */
+    /**
+     * A command that writes to a topic names it first, and needs write access to the key {@code topic:<name>}. The
+     * subcommands, which manage change feeds, need read access to all keys too.
+     */
     private static @Nullable Bytes deniedTopicKey(CompiledSelector selector, Spec spec, Args args) {
+        if (spec.isSubcommand() && spec.has(Flag.USES_HIDDEN_KEYS) && !selector.readsAll()) {
+            return Bytes.of("*");
+        }
         if (!spec.has(Flag.WRITE)) {
             return null;
         }
-        Bytes key = Bytes.of("topic:" + args.textAt(1));
+        Bytes key = Bytes.of("topic:" + args.textAt(spec.isSubcommand() ? 2 : 1));
         return allows(selector, key, false, true) ? null : key;
     }
 

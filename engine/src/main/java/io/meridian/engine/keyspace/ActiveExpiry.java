@@ -150,12 +150,12 @@ public final class ActiveExpiry {
         int removed = keys.removeExpiredFields(nowMillis, limit, group.nextVersion());
         boolean isServed = group.serves(database, key);
         if (isServed) {
-            group.effects().changed(database, number, key, KeyEvent.HEXPIRED);
+            group.changed(database, number, key, KeyEvent.HEXPIRED);
         }
         int fields = removed;
         if (keys.find(key) == null) {
             if (isServed) {
-                group.effects().notifyEvent(database, number, key, KeyEvent.DEL);
+                group.notifyEvent(database, number, key, KeyEvent.DEL);
             }
             // The key was removed with its fields still in the value. Like Redis, count each field and not the key.
             fields = Slot.value(slot).expiringFieldCount();

@@ -195,9 +195,13 @@ public final class Databases {
     /** Lists a database's alarms, unless this is not its main group or a backup is being restored into it. */
     void reviewAlarm(int id) {
         DatabaseKeys database = byId.get(id);
-        boolean isServed = isMain(id) && !auxiliary.restoreLocks().isHeld(id);
+        boolean isServed = servesHiddenKeys(id);
         alarms.set(id, database != null && isServed ? database.firstAlarm : Alarms.NEVER);
         topics.maintenance().set(id, database != null && isServed ? database.maintenanceMillis : Alarms.NEVER);
+    }
+
+    boolean servesHiddenKeys(int id) {
+        return isMain(id) && !auxiliary.restoreLocks().isHeld(id);
     }
 
     /** Whether this is a database's main group, whose hidden keys are the valid ones. */

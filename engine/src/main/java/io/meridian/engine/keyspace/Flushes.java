@@ -3,6 +3,7 @@ package io.meridian.engine.keyspace;
 
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.topic.capture.FeedChanges;
 
 /**
  * Removes or swaps whole key tables of a group, and reports that to WATCH, to clients and to running moves.
@@ -24,6 +25,7 @@ public final class Flushes {
         // Test for keys, not for the table: after loading a snapshot, an empty numbered database has no table.
         if (group.at(database, number).table.size() > 0) {
             recordFlush(database, number);
+            group.capture().reset(database, number, FeedChanges.Reset.FLUSHDB);
             drop(database, number);
         }
     }
@@ -66,6 +68,10 @@ public final class Flushes {
         owner.markChanged();
         databases.set(owner, one, group.atToChange(database, other));
         databases.set(owner, other, first);
+        if (one != other) {
+            group.capture().reset(database, one, FeedChanges.Reset.SWAPDB);
+            group.capture().reset(database, other, FeedChanges.Reset.SWAPDB);
+        }
     }
 
     private void recordFlush(int database, int number) {

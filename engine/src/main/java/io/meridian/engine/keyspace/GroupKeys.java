@@ -23,6 +23,8 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.queue.model.Publication;
 import io.meridian.engine.script.ScriptBudget;
+import io.meridian.engine.topic.capture.ChangeCapture;
+import io.meridian.engine.topic.capture.FeedChanges;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
@@ -76,6 +78,7 @@ public final class GroupKeys {
     private final ScriptBudget scriptWork = new ScriptBudget();
     private final Function<Effects.Name, @Nullable Value> valueOf = this::valueOf;
     private final ActiveExpiry activeExpiry = new ActiveExpiry(this);
+    private final ChangeCapture capture = new ChangeCapture(this::runningFeeds, this::chargeWork);
     private final List<Publication.Result> published = new ArrayList<>();
 
     /** The state that all numbered databases of a group share. */
@@ -197,6 +200,29 @@ public final class GroupKeys {
     /** The effects of applied entries, for this node's clients. */
     public Effects effects() {
         return effects;
+    }
+
+    /** The changes that the change feeds have yet to report. */
+    public ChangeCapture capture() {
+        return capture;
+    }
+
+    /** The feeds of a copy that is arriving, has left or is being restored do not run: its events are in its topics. */
+    private List<FeedChanges> runningFeeds(int database) {
+        List<FeedChanges> feeds = databases.topics.changeFeeds(database);
+        return feeds.isEmpty() || databases.servesHiddenKeys(database) ? feeds : List.of();
+    }
+
+    /** Reports that a key was set, modified or removed, to this node's clients and to the change feeds. */
+    void changed(int database, int number, Bytes key, KeyEvent event) {
+        effects.changed(database, number, key, event);
+        capture.changed(database, number, key, event);
+    }
+
+    /** Reports an additional event of a change likewise. */
+    void notifyEvent(int database, int number, Bytes key, KeyEvent event) {
+        effects.notifyEvent(database, number, key, event);
+        capture.changed(database, number, key, event);
     }
 
     /** The highest key version assigned so far. */
@@ -396,7 +422,7 @@ public final class GroupKeys {
         }
         boolean existed = Slot.effectiveExpiry(old) > nowMillis;
         if (serves(database, key)) {
-            effects.changed(database, number, key, existed ? event : KeyEvent.EXPIRED);
+            changed(database, number, key, existed ? event : KeyEvent.EXPIRED);
         } else {
             auxiliary.storage().removedForeign(database, Slot.memoryBytes(old), wallSecond(nowMillis));
         }

@@ -8,6 +8,8 @@ import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.segment.Segment;
+import io.meridian.engine.topic.capture.FeedChanges;
+import io.meridian.engine.topic.model.ChangeFeed;
 import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.engine.topic.model.TopicTotals;
 import io.meridian.engine.value.StringValue;
@@ -78,6 +80,18 @@ public final class GroupTopics {
         return read(database, Rows::memoryBytes, TopicSummary::memoryBytes);
     }
 
+    /** Whether a database that is in memory has a change feed. */
+    public boolean hasChangeFeeds(int database) {
+        return read(database, rows -> !rows.slotsOf(ChangeFeed.TABLE).isEmpty(), _ -> false);
+    }
+
+    /** The change feeds of a database that is in memory. Needs the exclusive lock. */
+    List<FeedChanges> changeFeeds(int database) {
+        DatabaseKeys keys = databases.get(database);
+        Rows rows = keys == null ? null : keys.topicRows();
+        return rows == null ? List.of() : rows.changeFeeds();
+    }
+
     /** When {@code Maintain} is due, for each database whose hidden keys the group serves. Read it under the lock. */
     public Alarms maintenance() {
         return maintenance;
@@ -102,6 +116,8 @@ public final class GroupTopics {
         private final SortedIndex index;
         private final DatabaseKeys owner;
         private long memoryBytes;
+        // Derived from the rows when a key changes; null until then.
+        private @Nullable List<FeedChanges> changeFeeds;
 
         Rows(SortedIndex index, DatabaseKeys owner) {
             this.index = index;
@@ -118,7 +134,9 @@ public final class GroupTopics {
                 return;
             }
             memoryBytes += bytesOf(after) - bytesOf(before);
-            if (tag == TopicSummary.MAINTENANCE.tag()) {
+            if (tag == ChangeFeed.TABLE.tag()) {
+                changeFeeds = null;
+            } else if (tag == TopicSummary.MAINTENANCE.tag()) {
                 owner.setMaintenance(maintenanceMillis());
             } else if (tag == Segment.TABLE.tag() && !isSameSegment(before, after)) {
                 owner.segmentsChanged();
@@ -135,6 +153,15 @@ public final class GroupTopics {
 
         long memoryBytes() {
             return memoryBytes;
+        }
+
+        List<FeedChanges> changeFeeds() {
+            if (changeFeeds == null) {
+                changeFeeds = slotsOf(ChangeFeed.TABLE).stream()
+                        .map(slot -> new FeedChanges(owner.id, decode(ChangeFeed.TABLE, slot)))
+                        .toList();
+            }
+            return changeFeeds;
         }
 
         long maintenanceMillis() {

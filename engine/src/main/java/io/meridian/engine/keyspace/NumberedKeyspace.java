@@ -172,7 +172,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void notifyEvent(Bytes key, KeyEvent event) {
-        keys.effects().notifyEvent(database, number(), key, event);
+        keys.notifyEvent(database, number(), key, event);
     }
 
     @Override
@@ -210,16 +210,20 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
             Object old = held().find(key);
             boolean isExpired = old != null && Slot.effectiveExpiry(old) <= expiryCutoffMillis();
             if (isExpired) {
-                notifyEvent(key, KeyEvent.EXPIRED);
+                keys.effects().notifyEvent(database, number(), key, KeyEvent.EXPIRED);
             }
             if (mayBeNew
                     && (old == null || isExpired)
                     && featureLevel() >= NEW_EVENT_LEVEL
                     && keys.effects().isOptedIn(database, KeyEvent.NEW)) {
-                notifyEvent(key, KeyEvent.NEW);
+                keys.effects().notifyEvent(database, number(), key, KeyEvent.NEW);
             }
         }
-        keys.atToChange(database, number()).put(key, slot);
+        Object replaced = keys.atToChange(database, number()).put(key, slot);
+        // Apart from the events above, which depend on this node's clients.
+        if (replaced != null && Slot.effectiveExpiry(replaced) <= expiryCutoffMillis()) {
+            keys.capture().changed(database, number(), key, KeyEvent.EXPIRED);
+        }
         recordChange(key, keys.effects().event());
     }
 
@@ -230,7 +234,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     }
 
     private void recordChange(Bytes key, KeyEvent event) {
-        keys.effects().changed(database, number(), key, event);
+        keys.changed(database, number(), key, event);
     }
 
     @Override

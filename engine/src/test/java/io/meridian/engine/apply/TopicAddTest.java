@@ -11,6 +11,7 @@ import io.meridian.engine.topic.model.TopicLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +122,7 @@ class TopicAddTest {
     }
 
     @Test
+    @Tag("long")
     void theRecordsOfOneScriptAreBounded() {
         String loop = "local v = string.rep('x', 1000000) for i = 1, 1000 do redis.call('TOPIC.ADD', 't', v) end";
 

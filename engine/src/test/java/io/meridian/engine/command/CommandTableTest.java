@@ -109,7 +109,8 @@ class CommandTableTest {
                         "MERIDIAN|RESTORE-CANCEL",
                         "MERIDIAN|RESTORE-UNLOCK",
                         "SCRIPT|FLUSH",
-                        "SWAPDB");
+                        "SWAPDB",
+                        "TOPIC.FEED|DEL");
     }
 
     /** Otherwise a job queue's workers could not drain it when disk space is low. */

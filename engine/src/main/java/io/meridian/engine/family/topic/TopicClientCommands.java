@@ -2,9 +2,16 @@
 package io.meridian.engine.family.topic;
 
 import static io.meridian.engine.command.Family.TOPIC;
+import static io.meridian.engine.command.Flag.AUDITED;
+import static io.meridian.engine.command.Flag.DANGEROUS;
 import static io.meridian.engine.command.Flag.DENYOOM;
 import static io.meridian.engine.command.Flag.ESSENTIAL;
+import static io.meridian.engine.command.Flag.LOADING;
+import static io.meridian.engine.command.Flag.NOSCRIPT;
+import static io.meridian.engine.command.Flag.NO_MULTI;
+import static io.meridian.engine.command.Flag.REMOVES;
 import static io.meridian.engine.command.Flag.SECRETS;
+import static io.meridian.engine.command.Flag.STALE;
 import static io.meridian.engine.command.Flag.USES_HIDDEN_KEYS;
 import static io.meridian.engine.command.KeySpec.NONE;
 
@@ -25,8 +32,17 @@ import java.util.stream.Stream;
 public final class TopicClientCommands {
     private static final String SINCE = "0.3.0";
     private static final Flag[] ADDS = {DENYOOM, SECRETS, USES_HIDDEN_KEYS, ESSENTIAL};
+    private static final Flag[] ADDS_FEED = {DANGEROUS, NOSCRIPT, NO_MULTI, AUDITED, USES_HIDDEN_KEYS};
+    private static final Flag[] REMOVES_FEED = {DANGEROUS, NOSCRIPT, NO_MULTI, AUDITED, USES_HIDDEN_KEYS, REMOVES};
+    private static final Flag[] LISTS_FEEDS = {DANGEROUS, NOSCRIPT, USES_HIDDEN_KEYS};
 
-    public static final List<Command> ALL = Stream.of(TOPIC.write("TOPIC.ADD", -3, NONE, SINCE, AddCommand::new, ADDS))
+    public static final List<Command> ALL = Stream.of(
+                    TOPIC.write("TOPIC.ADD", -3, NONE, SINCE, AddCommand::new, ADDS),
+                    TOPIC.container("TOPIC.FEED", SINCE),
+                    TOPIC.write("TOPIC.FEED|ADD", -4, NONE, SINCE, FeedCommands::add, ADDS_FEED),
+                    TOPIC.write("TOPIC.FEED|DEL", 3, NONE, SINCE, FeedCommands::delete, REMOVES_FEED),
+                    TOPIC.read("TOPIC.FEED|LIST", 2, NONE, SINCE, _ -> FeedCommands::list, LISTS_FEEDS),
+                    TOPIC.local("TOPIC.FEED|HELP", 2, SINCE, _ -> FeedCommands::help, LOADING, STALE))
             .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
             .toList();
 

@@ -16,6 +16,7 @@ import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.admin.TopicSettings;
+import io.meridian.engine.topic.bridge.FeedRetention;
 import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.group.GroupCleanup;
 import io.meridian.engine.topic.group.ReadGroups;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
     static final List<TopicExtension> EXTENSIONS =
-            List.of(TopicSettings.EXTENSION, new GroupCleanup(), new TransactionExtension());
+            List.of(TopicSettings.EXTENSION, new GroupCleanup(), new TransactionExtension(), new FeedRetention());
 
     static final RecordTypes TYPES = new RecordTypes(
             "topic operation",

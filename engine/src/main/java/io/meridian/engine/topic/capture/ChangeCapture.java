@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic.capture;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.notify.KeyEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+
+/**
+ * Collects the changes that a group's change feeds must report. Unlike {@link Effects}, it depends only on the
+ * replicated state. Needs the group's exclusive lock.
+ */
+public final class ChangeCapture {
+    private final IntFunction<List<FeedChanges>> feedsOf;
+    private final LongConsumer work;
+    private final List<FeedChanges> changed = new ArrayList<>();
+
+    /**
+     * @param feedsOf returns the running feeds of a database that is in memory; called for every change
+     * @param work is charged the work units of matching keys
+     */
+    public ChangeCapture(IntFunction<List<FeedChanges>> feedsOf, LongConsumer work) {
+        this.feedsOf = feedsOf;
+        this.work = work;
+    }
+
+    /** Notes that a key was set, modified or removed. */
+    public void changed(int database, int number, Bytes key, KeyEvent event) {
+        List<FeedChanges> feeds = feedsOf.apply(database);
+        for (int i = 0; i < feeds.size(); i++) {
+            FeedChanges changes = feeds.get(i);
+            if (changes.feed().number() == number) {
+                work.accept(1 + changes.glob().workUnits(key));
+                if (changes.glob().matches(key)) {
+                    enlist(changes);
+                    changes.add(key, event);
+                }
+            }
+        }
+    }
+
+    /** Notes that all keys of a numbered database were removed or replaced. */
+    public void reset(int database, int number, FeedChanges.Reset reset) {
+        for (FeedChanges changes : feedsOf.apply(database)) {
+            if (changes.feed().number() == number) {
+                enlist(changes);
+                changes.resetTo(reset);
+            }
+        }
+    }
+
+    private void enlist(FeedChanges changes) {
+        if (changes.isEmpty()) {
+            changed.add(changes);
+        }
+    }
+
+    public boolean isEmpty() {
+        return changed.isEmpty();
+    }
+
+    /** Passes on the changes since the last call, and forgets them. The action must not change any key. */
+    public void drain(Consumer<FeedChanges> action) {
+        for (FeedChanges changes : changed) {
+            action.accept(changes);
+            changes.resetTo(null);
+        }
+        changed.clear();
+    }
+}
