@@ -132,7 +132,7 @@ final class SegmentRepairTest {
     }
 
     @Test
-    void aRepairRejectsTheBytesOfAReplicaFromBeforeAFailover() throws Exception {
+    void aRepairFromAReplicaFromBeforeAFailoverCopiesNoLostRecord() throws Exception {
         try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("b", "c"))) {
             cluster.produce("v", 0, 1);
             cluster.awaitCaughtUp();
@@ -171,22 +171,12 @@ final class SegmentRepairTest {
             cluster.folder("c").verify(new SegmentName(0, segment.id()), _ -> {});
 
             eventually(
-                    "c gives up",
-                    () -> !cluster.store("c")
-                            .repair()
-                            .status(GROUP)
-                            .unavailable()
-                            .isEmpty());
-            assertThat(cluster.file("c", segment))
-                    .as("what c was sent")
-                    .hasSameBinaryContentAs(cluster.file("a", segment));
-            assertThatThrownBy(() -> fetch(cluster.store("c"), segment, 1)).isInstanceOf(IOException.class);
-
-            cluster.nodes.start("b");
-            eventually(
-                    "c is repaired",
-                    () -> cluster.store("c").repair().status(GROUP).missingSegments() == 0);
-            assertThat(fetch(cluster.store("c"), segment, 1)).contains("kept1;");
+                    "c has the part that both histories share",
+                    () -> Files.exists(cluster.file("c", segment))
+                            && cluster.store("c").repair().status(GROUP).missingSegments() == 0);
+            assertThat(cluster.file("c", segment)).hasSameBinaryContentAs(cluster.file("b", segment));
+            assertThat(Files.size(cluster.file("a", segment))).isGreaterThan(segment.length());
+            assertThat(fetch(cluster.store("c"), segment, 0)).contains("v0;").doesNotContain("lost1;");
         }
     }
 

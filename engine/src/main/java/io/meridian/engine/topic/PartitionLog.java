@@ -80,6 +80,11 @@ public final class PartitionLog {
         if (topic.config().timestamps().isAppendTime() && !header.isControl()) {
             header = header.withAppendTime(state.nowMillis(), records);
         }
+        if (!partition.isIn(epoch)) {
+            // A lost history may have extended the active segment. Files of one name must be prefixes of each other,
+            // because a replica may still have the other's when a move or a restore brings the row.
+            seal();
+        }
         save(state.write(segmentFor(header), header, records));
         Partition longer = partition.with(header, epoch, state.nowMillis());
         tables.put(TopicTables.PARTITIONS, key, longer);

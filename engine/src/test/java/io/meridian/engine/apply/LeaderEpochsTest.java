@@ -14,6 +14,7 @@ import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.model.Partition;
 import io.meridian.engine.topic.model.Partition.EpochStart;
@@ -56,6 +57,16 @@ class LeaderEpochsTest {
         assertThat(epoch).isPositive();
         assertThat(topics.log("clicks", 0).partition().epochs())
                 .containsExactly(new EpochStart(0, 0), new EpochStart(epoch, 1));
+    }
+
+    @Test
+    void aNewEpochNeverExtendsASegmentThatTheLostHistoryMayHaveExtended() {
+        Segment before = topics.log("clicks", 0).lastSegment().orElseThrow();
+        apply(topics, new Section.Epoch(7));
+        var _ = topics.append("clicks", 0, topics.batch("b"));
+        var _ = topics.append("clicks", 0, topics.batch("c"));
+
+        assertThat(topics.log("clicks", 0).segmentsFrom(0)).hasSize(2).startsWith(before.sealed());
     }
 
     @Test

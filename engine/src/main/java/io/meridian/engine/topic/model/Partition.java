@@ -22,10 +22,14 @@ public record Partition(long startOffset, long endOffset, long bytes, long appen
     /** The offset of the first record of a leader epoch. */
     public record EpochStart(int epoch, long offset) {}
 
+    /** Whether its last batch was stored in this leader epoch. */
+    public boolean isIn(int epoch) {
+        return !epochs.isEmpty() && epochs.getLast().epoch == epoch;
+    }
+
     /** This partition with one more batch. */
     public Partition with(BatchHeader batch, int epoch, long nowMillis) {
-        boolean isKnown = !epochs.isEmpty() && epochs.getLast().epoch == epoch;
-        List<EpochStart> all = isKnown
+        List<EpochStart> all = isIn(epoch)
                 ? epochs
                 : Stream.concat(epochs.stream(), Stream.of(new EpochStart(epoch, endOffset)))
                         .skip(epochs.size() == EPOCHS_MAX ? 1 : 0)

@@ -41,8 +41,7 @@ final class SegmentDownload {
                 if (senders.isEmpty()) {
                     throw wrongBytes;
                 }
-                // A replica from before a failover may have other batches under the same id. The hash does not tell
-                // which sender that is, so they are left out one by one.
+                // The hash does not tell which sender is at fault, so they are left out one by one.
                 LOG.warn(
                         "group {}: the copy of a segment from {} is discarded: {}",
                         location.group(),
