@@ -350,6 +350,11 @@ public final class ReplicaFolder {
 
     /** The folder with the segment files of topics; it may not exist. */
     public Path segments() {
+        return segmentsIn(directory);
+    }
+
+    /** The same for the directory of a replica that is not open. */
+    public static Path segmentsIn(Path directory) {
         return directory.resolve("topics");
     }
 

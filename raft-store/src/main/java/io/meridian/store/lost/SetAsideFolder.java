@@ -2,7 +2,9 @@
 package io.meridian.store.lost;
 
 import io.meridian.engine.command.CommandTable;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.Folders;
+import io.meridian.store.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import java.util.regex.Pattern;
  * A folder of lost writes or a kept replica, for erasing deleted databases. Only one thread at a time may use a folder,
  * also through {@link LostFolder}.
  *
- * <p>An old replica is removed whole or not at all. Its log cannot be applied without any one database's earlier
+ * <p>Apart from its segment files, an old replica is removed whole or not at all. Its log cannot be applied without any one database's earlier
  * entries or sleep file, and it may have the only copy of other databases' writes.
  */
 public record SetAsideFolder(Path path) {
@@ -72,9 +74,23 @@ public record SetAsideFolder(Path path) {
         return files;
     }
 
-    /** The databases that have writes or keys in the folder, outside its old replica. */
+    private Path segmentFolder() {
+        return ReplicaFolder.segmentsIn(path.resolve(LostFolder.REPLICA));
+    }
+
+    /** The old replica's segment files, with the ids of their databases. Applying its log needs none of them. */
+    private Map<Path, Integer> segmentFiles() throws IOException {
+        Map<Path, Integer> files = new TreeMap<>();
+        for (Path file : LostFolder.list(segmentFolder())) {
+            SegmentName.parse(file.getFileName().toString()).ifPresent(name -> files.put(file, name.database()));
+        }
+        return files;
+    }
+
+    /** The databases that have segment files in the folder, or writes or keys outside its old replica. */
     public Set<Integer> databases() throws IOException {
         Set<Integer> ids = new TreeSet<>(filesOfDatabases().values());
+        ids.addAll(segmentFiles().values());
         if (hasWritesFile()) {
             WritesFile.<IOException>read(path, (write, _) -> {
                 if (!write.isErased()) {
@@ -97,20 +113,29 @@ public record SetAsideFolder(Path path) {
      * because its {@code .resp} files together identify where in the log the lost writes start.
      */
     public boolean erase(Set<Integer> databases) throws IOException {
+        boolean hadSegments = delete(segmentFiles(), databases);
+        if (hadSegments) {
+            Folders.sync(segmentFolder());
+        }
         if (!hasWritesFile() && hasReplica()) {
-            return false;
+            return hadSegments;
         }
         // The files first, which makes room for the rewrite.
-        for (Map.Entry<Path, Integer> file : filesOfDatabases().entrySet()) {
-            if (databases.contains(file.getValue())) {
-                Files.delete(file.getKey());
-            }
-        }
+        var _ = delete(filesOfDatabases(), databases);
         if (hasWritesFile()) {
             WritesFile.rewrite(path, write -> databases.contains(write.database()) ? write.erased() : write);
         }
         Folders.sync(path);
         return true;
+    }
+
+    /** Returns whether any of the files belonged to the databases. */
+    private static boolean delete(Map<Path, Integer> files, Set<Integer> databases) throws IOException {
+        files.values().retainAll(databases);
+        for (Path file : files.keySet()) {
+            Files.delete(file);
+        }
+        return !files.isEmpty();
     }
 
     /** Deletes the folder from a store. It is renamed first, so that a crash leaves nothing unreadable in its place. */
