@@ -7,6 +7,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.queue.LostCancels;
 import io.meridian.engine.family.queue.LostOperations;
+import io.meridian.engine.family.topic.LostTopicOperations;
 import io.meridian.engine.queue.model.QueueError;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.lost.LostFolder;
@@ -201,6 +202,9 @@ final class FolderReplay {
     }
 
     private String nameOf(Args line) {
+        if (LostTopicOperations.isOperation(line)) {
+            return LostTopicOperations.nameOf(line);
+        }
         return LostOperations.isReplayed(line)
                 ? LostOperations.nameOf(line)
                 : commands.requireAgain(line).spec().name();

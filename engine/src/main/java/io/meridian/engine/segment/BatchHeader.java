@@ -122,6 +122,14 @@ public record BatchHeader(Bytes bytes) {
         return new BatchHeader(Bytes.of(copy));
     }
 
+    /** A copy of a whole batch with another producer id. */
+    public static Bytes withProducerId(Bytes batch, long producerId) {
+        byte[] copy = batch.toArray();
+        ByteBuffer.wrap(copy).putLong(PRODUCER_ID_AT, producerId);
+        setChecksum(copy, batch.slice(BYTES, batch.length()));
+        return Bytes.of(copy);
+    }
+
     /** Sets the checksum of the header at the start of an array. */
     static void setChecksum(byte[] header, Bytes records) {
         ByteBuffer.wrap(header).putInt(CHECKSUM_AT, checksumOf(header, records));

@@ -13,6 +13,7 @@ import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.queue.LostOperations;
+import io.meridian.engine.family.topic.LostTopicOperations;
 import io.meridian.engine.report.ReportRequest;
 import java.util.Collections;
 import java.util.List;
@@ -70,18 +71,31 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
         return read(id, new ByteReader(batch.bytes().toBytes()));
     }
 
-    /** The write as it is kept for replay; see {@link LostOperations#substituteFor}. */
-    LostWrite withQueueSubstitutes() {
-        if (commands().stream().noneMatch(command -> LostOperations.isOperation(command.args()))) {
+    /** The write as it is kept for replay; see {@link LostOperations} and {@link LostTopicOperations}. */
+    LostWrite withSubstitutes() {
+        if (commands().stream()
+                .map(Transaction.Queued::args)
+                .noneMatch(line -> LostOperations.isOperation(line) || LostTopicOperations.isOperation(line))) {
             return this;
         }
         List<Transaction.Step> steps = commands().stream()
-                .<Transaction.Step>map(command ->
-                        new Transaction.Queued(command.number(), LostOperations.substituteFor(command.args())))
+                .<Transaction.Step>flatMap(command -> substitutesFor(command.args()).stream()
+                        .map(line -> new Transaction.Queued(command.number(), line)))
                 .toList();
         CommandBatch batch = new CommandBatch(id.origin(), id.sequence());
         batch.transaction(database, new Transaction(List.of(), steps, content.idempotencyKey()), false);
         return read(id, new ByteReader(batch.bytes().toBytes()));
+    }
+
+    private static List<Args> substitutesFor(Args line) {
+        return LostTopicOperations.isOperation(line)
+                ? LostTopicOperations.substitutesFor(line)
+                : List.of(LostOperations.substituteFor(line));
+    }
+
+    /** Whether a kept command carries an operation of the queue or of topics that is replayed. */
+    private static boolean isReplayedOperation(Args line) {
+        return LostOperations.isReplayed(line) || LostTopicOperations.isOperation(line);
     }
 
     /** Whether it is a result of {@link #erased}. */
@@ -122,21 +136,20 @@ public record LostWrite(Id id, Bytes item, int database, Transaction content, bo
     }
 
     /**
-     * Whether a client sent it, or the queue for a client, and it may have run. One command refused for lack of memory
+     * Whether a client sent it, or a service for a client, and it may have run. One command refused for lack of memory
      * aborts its whole transaction.
      */
     boolean mayHaveRun(CommandTable table) {
         List<Transaction.Queued> all = commands();
         return !all.isEmpty()
                 && all.stream()
-                        .allMatch(command ->
-                                isFromClient(command.args(), table) || LostOperations.isReplayed(command.args()));
+                        .allMatch(
+                                command -> isFromClient(command.args(), table) || isReplayedOperation(command.args()));
     }
 
-    /** Whether a Redis client can send it again. It cannot send rights, or what the queue's HTTP API has logged. */
+    /** Whether a Redis client can send it again. It cannot send rights, or operations of the queue and of topics. */
     public boolean canBePiped(CommandTable table) {
-        return !carriesRights(table)
-                && commands().stream().noneMatch(command -> LostOperations.isReplayed(command.args()));
+        return !carriesRights(table) && commands().stream().noneMatch(command -> isReplayedOperation(command.args()));
     }
 
     /** Whether a client sent the command in this form; one refused for lack of memory has lost its arguments. */

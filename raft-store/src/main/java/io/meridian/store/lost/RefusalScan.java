@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.script.ScriptCommands;
+import io.meridian.engine.family.topic.LostTopicOperations;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -55,16 +56,18 @@ final class RefusalScan {
         List<Transaction.Step> steps = write.content().commands();
         for (int step = 0; step < steps.size(); step++) {
             if (steps.get(step) instanceof Transaction.Queued command) {
-                if (outcome.isPresent()
-                        && (write.isTransaction()
-                                ? outcome.get().isRefused(step)
-                                : outcome.get().isRefused())) {
+                if (outcome.isPresent() && isRefused(write, step, command, outcome.get())) {
                     refused.set(next);
                 }
                 recordScript(write, command, outcome.isEmpty());
                 next = Math.incrementExact(next);
             }
         }
+    }
+
+    private static boolean isRefused(LostWrite write, int step, Transaction.Queued command, Outcome outcome) {
+        return (write.isTransaction() ? outcome.isRefused(step) : outcome.isRefused())
+                || LostTopicOperations.isRefusedBatch(command.args(), outcome.reply());
     }
 
     Refusals finish(String whyUnknown) {

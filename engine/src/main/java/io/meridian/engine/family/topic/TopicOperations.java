@@ -11,6 +11,7 @@ import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.ReadTopics;
+import io.meridian.engine.topic.ReplayBatch;
 import io.meridian.engine.topic.TopicExtension;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.admin.AdminOperations;
@@ -38,7 +39,7 @@ public final class TopicOperations {
                     List.of(Append.class, ReadPartitions.class, ReadBounds.class, FindSegment.class),
 
                     // Failovers and restores.
-                    List.of(RaiseEpoch.class),
+                    List.of(RaiseEpoch.class, ReplayBatch.class, LostTopicOperations.UnreplayableChange.class),
 
                     // Administration and retention.
                     List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.topic;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.EntryContext;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.model.TopicError;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Appends a batch that a failover has lost, at the partition's end. Returns its new base offset.
+ *
+ * <p>Its producer may have gone on since, with a later sequence or epoch. The batch is then stored under an id derived
+ * from the producer's, which still recognizes the retries among the lost batches.
+ *
+ * @param position the index of its result in the lost {@link Append}; empty if that had no result for each batch
+ */
+public record ReplayBatch(Append.Batch batch, Optional<Integer> position) implements TopicOperation.Write<Long> {
+    @Override
+    public Long run(TopicState state) {
+        Append.Result result = append(state, batch.bytes());
+        if (isOutOfOrder(result)) {
+            BatchHeader header = BatchHeader.of(batch.bytes());
+            long derivedId = EntryContext.mix(EntryContext.mix(header.producerId()) + header.producerEpoch()) >>> 1;
+            result = append(state, BatchHeader.withProducerId(batch.bytes(), derivedId));
+        }
+        if (isOutOfOrder(result)) {
+            // A duplicate is better than a loss.
+            result = append(state, BatchHeader.withProducerId(batch.bytes(), BatchHeader.NO_PRODUCER));
+        }
+        Optional<TopicError.Refusal> refusal = result.refusal();
+        if (refusal.isPresent()) {
+            throw refusal.get().error().because(refusal.get().reason());
+        }
+        return result.baseOffset();
+    }
+
+    private Append.Result append(TopicState state, Bytes bytes) {
+        Append.Batch one =
+                new Append.Batch(batch.topic(), batch.partition(), bytes, batch.hasNullKey(), batch.minTimestamp());
+        return new Append(List.of(one)).run(state).getFirst();
+    }
+
+    private static boolean isOutOfOrder(Append.Result result) {
+        return result.refusal()
+                .map(TopicError.Refusal::error)
+                .filter(error ->
+                        error == TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER || error == TopicError.INVALID_PRODUCER_EPOCH)
+                .isPresent();
+    }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.family.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
+import io.meridian.engine.topic.admin.Maintain;
+import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
+import io.meridian.engine.topic.model.TopicLimits;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The replay of topic operations that a failover has lost. */
+class LostTopicOperationsTest {
+    private static final long PRODUCER = 7;
+
+    private final TestTopics topics = new TestTopics();
+
+    LostTopicOperationsTest() {
+        var _ = topics.create("clicks", 1);
+    }
+
+    private Append.Batch batch(String topic, String text, int producerEpoch, int sequence) {
+        Bytes bytes = topics.batch(text).from(PRODUCER, producerEpoch, sequence).build();
+        return new Append.Batch(topic, 0, bytes, false, topics.redis.nowMillis());
+    }
+
+    private Append append(String text, int producerEpoch, int sequence) {
+        return new Append(List.of(batch("clicks", text, producerEpoch, sequence)));
+    }
+
+    private static List<Args> kept(TopicOperation<?>... lost) {
+        return Stream.of(lost)
+                .map(operation -> TopicCommands.lineOf(operation, TopicLimits.DEFAULT))
+                .flatMap(line -> LostTopicOperations.substitutesFor(line).stream())
+                .toList();
+    }
+
+    private List<Reply> replay(TopicOperation<?>... lost) {
+        return kept(lost).stream()
+                .map(line -> {
+                    Reply reply = topics.redis.reply(line.bytesFrom(0));
+                    topics.writeFiles();
+                    return reply;
+                })
+                .toList();
+    }
+
+    /** The one-letter values of the stored records, whose checksums must hold. */
+    private String stored() {
+        StringBuilder letters = new StringBuilder();
+        for (Bytes batch : topics.batches("clicks", 0)) {
+            assertThat(BatchHeader.of(batch).matches(batch.slice(BatchHeader.BYTES, batch.length())))
+                    .isTrue();
+            letters.append((char) batch.at(batch.length() - 2));
+        }
+        return letters.toString();
+    }
+
+    @Test
+    void aProducerThatHasWaitedContinuesAfterItsReplayedBatches() {
+        var _ = topics.run(append("a", 0, 0));
+
+        var _ = replay(append("a", 0, 0), append("b", 0, 1), append("b", 0, 1));
+        var _ = topics.run(append("c", 0, 2));
+
+        assertThat(stored()).isEqualTo("abc");
+    }
+
+    @Test
+    void theBatchesOfAProducerThatHasGoneOnAreStoredOnceAndDoNotDisturbIt() {
+        var _ = topics.run(append("x", 1, 0));
+
+        var _ = replay(append("a", 0, 3), append("b", 0, 4), append("a", 0, 3), append("c", 0, 9));
+        var _ = topics.run(append("y", 1, 1));
+
+        assertThat(stored()).isEqualTo("xabcy");
+    }
+
+    @Test
+    void aBatchThatCannotBeStoredIsReportedAndTheOthersAreStored() {
+        Append both = new Append(List.of(batch("gone", "a", 0, 0), batch("clicks", "b", 0, 0)));
+
+        assertThat(replay(both).getFirst()).isInstanceOf(Reply.Failure.class);
+        assertThat(stored()).isEqualTo("b");
+    }
+
+    @Test
+    void theOldGroupsReplyTellsWhichBatchesItRefused() {
+        Append both = new Append(List.of(batch("gone", "a", 0, 0), batch("clicks", "b", 0, 0)));
+        Reply reply = topics.redis.reply(
+                TopicCommands.lineOf(both, TopicLimits.DEFAULT).bytesFrom(0));
+
+        assertThat(kept(both))
+                .map(line -> LostTopicOperations.isRefusedBatch(line, reply))
+                .containsExactly(true, false);
+    }
+
+    @Test
+    void deletionsAndTransactionsAreOnlyReportedAndInternalOperationsAreDropped() {
+        var _ = topics.run(append("a", 0, 0));
+        TopicOperation<?>[] lost = {
+            new Maintain(),
+            new ClaimGroups(),
+            new RaiseEpoch(),
+            new EnsureTopic("new", 1),
+            new DeleteRecords("clicks", 0, 1),
+            new Append(List.of(batch("clicks", "b", 0, 1)), "payments")
+        };
+
+        assertThat(kept(lost))
+                .map(LostTopicOperations::nameOf)
+                .containsExactly(
+                        "TOPIC EnsureTopic",
+                        "TOPIC DeleteRecords (cannot be replayed)",
+                        "TOPIC Produce in a transaction (cannot be replayed)");
+        assertThat(replay(lost)).map(Reply.Failure.class::isInstance).containsExactly(false, true, true);
+        assertThat(stored()).isEqualTo("a");
+    }
+}

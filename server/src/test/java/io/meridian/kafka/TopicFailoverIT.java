@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import static io.meridian.kafka.RelocatedTopic.PARTITION;
+import static io.meridian.kafka.RelocatedTopic.assertValues;
+import static io.meridian.kafka.RelocatedTopic.poll;
+import static io.meridian.kafka.RelocatedTopic.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What Kafka's clients and the operator see of records that a forced failover has lost. */
+@Tag("long")
+final class TopicFailoverIT {
+    private static final String SETTINGS = "raft: {election: 700ms}";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aConsumerDetectsTheTruncationAndTheLostRecordsAreReplayedOnce() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            KafkaClients old = KafkaClients.of(cluster, "ap-1");
+            try (KafkaProducer<String, String> producer = old.producer();
+                    KafkaConsumer<String, String> consumer =
+                            old.with("auto.offset.reset", "none").consumer()) {
+                send(producer, "kept");
+                assertValues(cluster, "eu-1", List.of("kept"));
+                cluster.cut("ap", "eu");
+                send(producer, "lost-1");
+                send(producer, "lost-2");
+                consumer.assign(List.of(PARTITION));
+                consumer.seek(PARTITION, 0);
+                assertThat(poll(consumer, 3)).containsExactly("kept", "lost-1", "lost-2");
+                try (Admin admin = old.admin()) {
+                    admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1)))
+                            .all()
+                            .get();
+                }
+
+                operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+                try (KafkaProducer<String, String> other =
+                        KafkaClients.of(cluster, "eu-1").producer()) {
+                    for (String value : List.of("new-1", "new-2", "new-3")) {
+                        send(other, value);
+                    }
+                }
+                cluster.endCuts();
+                Await.until(
+                        "the old leader has rejoined",
+                        () -> cluster.isServing("ap-1")
+                                && operator.post("eu-1", "doctor").body().contains("set-aside"));
+                cluster.awaitServing();
+                assertValues(cluster, "ap-1", List.of("kept", "new-1", "new-2", "new-3"));
+
+                assertThatThrownBy(() -> poll(consumer, 1))
+                        .isInstanceOfSatisfying(
+                                LogTruncationException.class,
+                                truncated -> assertThat(
+                                                truncated.divergentOffsets().values())
+                                        .map(OffsetAndMetadata::offset)
+                                        .containsExactly(1L));
+                assertThat(send(producer, "after")).isEqualTo(4);
+            }
+
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=2&dry-run"))
+                    .contains("2 TOPIC Produce", "1 TOPIC DeleteRecords (cannot be replayed)");
+            assertThat(operator.runUntilDone("ap-1", "replay-lost?run=3")).contains("replayed 3 writes");
+            operator.runUntilDone("ap-1", "replay-lost?run=4");
+            assertValues(cluster, "eu-1", List.of("kept", "new-1", "new-2", "new-3", "after", "lost-1", "lost-2"));
+        }
+    }
+
+    /** Region us is down while the database moves from ap to eu, and then takes over its old group. */
+    @Test
+    void theEpochDoesNotFallWhenASourceThatMissedTheSwitchIsFenced() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            KafkaClients clients = KafkaClients.of(cluster, "us-1");
+            try (KafkaProducer<String, String> producer = clients.producer()) {
+                send(producer, "early");
+            }
+            assertValues(cluster, "us-1", List.of("early"));
+            operator.runUntilDone("ap-1", "switch-over?group=us/0&to=eu&run=0");
+            cluster.stop("us-1");
+            operator.runUntilDone("ap-1", "move-database?pause-ms=20000&name=default&to=eu/0&run=1");
+            cluster.kill("ap-1", "eu-1");
+            cluster.start("us-1");
+            operator.runUntilDone("us-1", "fail-over?from=ap&to=us&run=2&accept-loss");
+            try (KafkaProducer<String, String> producer =
+                    KafkaClients.of(cluster, "us-1").producer()) {
+                send(producer, "missed");
+            }
+            int seen = cluster.replica("us-1", "ap").moveSource().topics(0).epoch();
+
+            cluster.start("eu-1");
+
+            Await.until(
+                    "the new owner's epoch is at least the one that clients have seen",
+                    () -> cluster.replica("eu-1", "eu").moveSource().topics(0).epoch() >= seen);
+            assertThat(seen).isPositive();
+            assertThat(operator.runUntilDone("us-1", "replay-lost?run=3")).contains("replayed 1 writes");
+            assertValues(cluster, "eu-1", List.of("early", "missed"));
+        }
+    }
+}
