@@ -17,6 +17,7 @@ import io.meridian.proto.TermEnd;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -131,6 +132,8 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
             if (changeRequest.isDryRun()) {
                 return Outcome.done("this would " + changeRequest.description() + ". " + MAY_BE_LOST
                                 + warnings(next, lost, replicaReports, loader.memoryBytesMax())
+                                + lines(lost.stream()
+                                        .flatMap(group -> missingSegments(next, group, replicaReports).stream()))
                                 + lines(isMetadataLost ? silentRegions(replicaReports) : Stream.empty())
                                 + lines(new MoveRisks(next, lost, replicaReports).of(databases).stream()))
                         .with(losses);
@@ -169,6 +172,25 @@ record Failover(MetadataLoader loader, List<Database> databases, long silenceMil
                 .map(underWay -> "a move is in progress, and its switch may be lost too: " + underWay.getDescription());
         return lines(Stream.of(move, TopologyChanges.memoryShortage(next, replicaReports, memoryBytesMax))
                 .flatMap(Optional::stream));
+    }
+
+    /** A replica can have the whole log and still lack segments of topics, after a snapshot install or a move. */
+    private static Optional<String> missingSegments(Topology next, Group group, ReplicaReports replicaReports) {
+        Map<NodeId, ReplicaReport> copies = copiesOf(group, replicaReports);
+        NodeId source = new NodeId(next.group(group.id()).lineage().getEpoch().getSource());
+        long missing = Objects.requireNonNull(copies.get(source)).getMissingSegments();
+        if (missing == 0) {
+            return Optional.empty();
+        }
+        List<NodeId> complete = copies.keySet().stream()
+                .filter(node -> Objects.requireNonNull(copies.get(node)).getMissingSegments() == 0)
+                .toList();
+        String lacks = "group " + group.id() + ": the source replica lacks " + missing + " segments of topics";
+        return Optional.of(
+                complete.isEmpty()
+                        ? lacks + ", and no surviving replica has all of them. RECORDS MAY BE LOST: unless the old "
+                                + "group of a move has kept them, they cannot be read before the lost region returns"
+                        : lacks + ", which it will try to fetch from " + complete);
     }
 
     /** An acknowledged revocation is in one region besides the lost one, and that may be a region that is silent. */

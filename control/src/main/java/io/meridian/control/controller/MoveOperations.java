@@ -101,6 +101,7 @@ public final class MoveOperations {
                             "a database may have " + Layout.PREFIXES_MAX + " placed prefixes at most");
                 }
                 plan.append(planOf(database, source, target, prefix.isEmpty() && !from.isSplit(), replicaReports));
+                plan.append(prefix.isEmpty() ? planOfTopics(database, source) : "");
                 edit.move(recordOf(database, from, next, Bytes.of(prefix), key)
                         .setPauseMillis(pauseMillis)
                         .build());
@@ -138,6 +139,15 @@ public final class MoveOperations {
                         ? ""
                         : ", and " + lacking + " another " + replicaReports.memoryBytes(left)
                                 + " bytes for a replica of " + source);
+    }
+
+    private String planOfTopics(Database database, String source) {
+        return store.replica(source)
+                .map(replica -> replica.moveSource().topics(database.id()).diskBytes())
+                .filter(bytes -> bytes > 0)
+                .map(bytes -> "\n" + bytes
+                        + " bytes of topics would be copied too; each node needs that much free disk space")
+                .orElse("");
     }
 
     private static int pauseMillis(Operation.Request request) {

@@ -57,6 +57,11 @@ final class KeyCopier implements AutoCloseable {
         send(take(outbound::takeAuxiliaryState));
     }
 
+    /** Whether so many keys have changed that the next round must not wait. */
+    boolean isFallingBehind() {
+        return source.with(_ -> outbound.hasManyChanges());
+    }
+
     /** How many keys the initial scan has copied. */
     long keys() {
         return keys;

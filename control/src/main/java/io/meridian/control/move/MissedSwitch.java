@@ -7,6 +7,7 @@ import io.meridian.control.move.CleanupQueue.Partition;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Reply;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.RequestPolicy;
 import io.meridian.engine.command.Spec;
@@ -15,10 +16,14 @@ import io.meridian.engine.entry.ItemReader;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.RdbExport;
+import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.rdb.RdbFile;
+import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.router.route.InternalProposer;
+import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
@@ -33,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +47,8 @@ import org.slf4j.LoggerFactory;
  * Saves, as lost writes, what a group acknowledged for already moved keys before its {@link LateFence}. Not
  * thread-safe.
  */
-record MissedSwitch(Store store, CommandTable commands, InternalProposer proposer, MoveCoordinator moves) {
+record MissedSwitch(
+        Store store, CommandTable commands, Layouts layouts, InternalProposer proposer, MoveCoordinator moves) {
     private static final Logger LOG = LoggerFactory.getLogger(MissedSwitch.class);
 
     /** This many earlier entries are read too, to recognize retried batches, which were applied only once. */
@@ -94,7 +101,26 @@ record MissedSwitch(Store store, CommandTable commands, InternalProposer propose
         } catch (IOException failed) {
             throw MoveException.retryable("lost writes cannot be saved in " + folder + ": " + FileErrors.text(failed));
         }
+        if (hasLeft(Bytes.EMPTY, ownership)
+                && replica.moveSource().topics(partition.database()).topics() > 0) {
+            raiseLeaderEpoch(partition.database());
+        }
         LateFence.clearMark(steps);
+    }
+
+    /** Kafka clients have seen the epoch of the group's failover, and would ignore the new owner's lower one. */
+    private void raiseLeaderEpoch(int database) throws InterruptedException {
+        String main = layouts.now(database).main();
+        Args line = TopicCommands.lineOf(new RaiseEpoch(), TopicLimits.DEFAULT);
+        try {
+            Reply reply =
+                    proposer.run(main, database, List.of(line), Long.MAX_VALUE).reply();
+            if (reply instanceof Reply.Failure refusal) {
+                throw MoveException.retryable("group " + main + " answered: " + refusal.line());
+            }
+        } catch (TimeoutException unanswered) {
+            throw MoveException.retryable(String.valueOf(unanswered.getMessage()));
+        }
     }
 
     /** Empty if the fence's entry has been compacted away. */

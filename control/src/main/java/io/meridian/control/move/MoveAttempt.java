@@ -12,6 +12,7 @@ import io.meridian.proto.MoveRecord;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.store.NodeAgreedClock;
 import io.meridian.store.Replica;
+import io.meridian.store.segment.repair.NodeRepair;
 import io.meridian.store.state.MoveSourceReplica;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,13 @@ final class MoveAttempt {
     /** Keys expire by wall-clock time in the new group, so the two groups' clocks may differ by at most this much. */
     private static final long CLOCK_OFFSET_MILLIS_MAX = NodeAgreedClock.MOVE_OFFSET_MILLIS_MAX;
 
+    /**
+     * How long the target gets to fetch segments before more rows are copied. Each round makes a busy topic's segments
+     * incomplete again; without rounds, the target would wait for segments that the source has deleted.
+     */
+    private static final long SEGMENT_ROUND_MILLIS = 10_000;
+
+    private static final long SEGMENT_POLL_MILLIS = 200;
     private static final long BEHIND_MILLIS = 500;
     private static final String REMEDY = "Allow more with --pause-ms, or choose a quieter time";
     private static final String FAILED_OVER = "a group of the move has been failed over";
@@ -204,7 +212,7 @@ final class MoveAttempt {
     }
 
     /** Copies the keys, switches to the target, and returns the new layout. Call {@link #settle} first. */
-    Layout execute(Replica source, Replica target) throws InterruptedException {
+    Layout execute(Replica source, Replica target, NodeRepair repair) throws InterruptedException {
         requireLevel(source, target);
         moves.progress("removing leftovers of earlier moves", 0, 0);
         sourceSteps.sweep();
@@ -222,6 +230,9 @@ final class MoveAttempt {
             while (copy.copyNextBatch()) {
                 moves.progress("copying keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
+            if (!from.main().equals(to.main())) {
+                awaitSegments(keys, target, copy, repair);
+            }
             Set<String> nodes = awaitCopy(copy, total);
             moves.progress("copying keys that changed in the meantime", total, total + 1);
             catchUp(copy);
@@ -237,6 +248,40 @@ final class MoveAttempt {
             return keys.begin(move.getDatabase(), from, to, move.getTarget());
         } catch (CommandException asleep) {
             throw MoveException.fatal(asleep.reply().line());
+        }
+    }
+
+    /**
+     * Waits until a majority of the target's voters has the segments of topics whose rows have been copied. They fetch
+     * the later ones after the switch, while {@link OldKeys} retains the source's files.
+     */
+    private void awaitSegments(MoveSourceReplica keys, Replica target, KeyCopier copy, NodeRepair repair)
+            throws InterruptedException {
+        long roundNanos = System.nanoTime();
+        while (true) {
+            long total = keys.topics(move.getDatabase()).diskBytes();
+            if (total == 0) {
+                return;
+            }
+            MovedSegments segments =
+                    MovedSegments.ask(repair, moves, move.getDatabase(), targetSteps.entry(), Set.of());
+            if (segments.isOnMajority()) {
+                return;
+            }
+            if (!segments.votersWithoutSpace().isEmpty()) {
+                throw MoveException.fatal("the voters of group " + move.getTarget() + " need disk space for a copy of "
+                        + total + " bytes of topics, which " + segments.votersWithoutSpace() + " lack");
+            }
+            moves.progress(
+                    "copying the records of topics: " + segments.shortfall(),
+                    total - segments.missingBytes(total),
+                    total + 1);
+            Thread.sleep(SEGMENT_POLL_MILLIS); // other nodes do not signal the end of a repair
+            check(target, 0);
+            if (millisSince(roundNanos) > SEGMENT_ROUND_MILLIS || copy.isFallingBehind()) {
+                copy.copyChanges();
+                roundNanos = System.nanoTime();
+            }
         }
     }
 

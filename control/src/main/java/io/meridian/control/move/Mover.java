@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,8 +81,8 @@ public final class Mover implements AutoCloseable {
         this.layouts = router.layouts();
         this.proposer = router.newProposer();
         this.moves = moves;
-        this.oldKeys = new OldKeys(proposer, moves);
-        this.missedSwitch = new MissedSwitch(store, router.commands(), proposer, moves);
+        this.oldKeys = new OldKeys(store, proposer, moves);
+        this.missedSwitch = new MissedSwitch(store, router.commands(), layouts, proposer, moves);
         moves.attach(layouts, catalog);
         catalog.onChange(_ -> catalogChanges.incrementAndGet());
     }
@@ -251,7 +250,7 @@ public final class Mover implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                effective = attempt.execute(replica(move.getSource()), replica(move.getTarget()));
+                effective = attempt.execute(replica(move.getSource()), replica(move.getTarget()), store.repair());
             } catch (RuntimeException failed) {
                 // Immediately, because clients may be waiting.
                 var _ = attemptAt(move).settle();
@@ -287,8 +286,8 @@ public final class Mover implements AutoCloseable {
 
     /** Starts deleting a group's old keys, or records for the doctor why they are retained. */
     private boolean release(Partition partition, Layout effective) throws InterruptedException {
-        Set<String> behind = oldKeys.release(partition, effective);
-        if (behind.isEmpty()) {
+        Optional<String> awaited = oldKeys.release(partition, effective);
+        if (awaited.isEmpty()) {
             errors.remove(partition);
             return true;
         }
@@ -298,9 +297,9 @@ public final class Mover implements AutoCloseable {
                 new Finding(
                                 Finding.Severity.WARNING,
                                 "old-keys-kept",
-                                "group " + partition.group() + " keeps the old keys of database " + name
-                                        + " until these regions have the new copy: " + behind,
-                                "They use memory until those regions have caught up or are removed. "
+                                "group " + partition.group() + " keeps the old keys of database " + name + " until "
+                                        + awaited.get(),
+                                "They use memory and disk space until those nodes have caught up or are removed. "
                                         + "To delete them now: 'meridian admin discard-old-keys " + name + "'.")
                         .inGroup(partition.group()));
         return false;

@@ -12,11 +12,12 @@ import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Topology;
 import io.meridian.router.Router;
+import io.meridian.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The operations with which an operator accepts data loss, or its risk, after a move; see docs/moves.md. */
-public record RecoveryOperations(Catalog catalog, Router router, MoveCoordinator moves) {
+public record RecoveryOperations(Catalog catalog, Store store, Router router, MoveCoordinator moves) {
     private interface OfDatabase {
         Outcome execute(Database database, boolean isDryRun) throws InterruptedException;
     }
@@ -66,7 +67,7 @@ public record RecoveryOperations(Catalog catalog, Router router, MoveCoordinator
                     + ". A failover to a region that has not caught up with the new copy would then lose these "
                     + "keys");
         }
-        OldKeys oldKeys = new OldKeys(router.newProposer(), moves);
+        OldKeys oldKeys = new OldKeys(store, router.newProposer(), moves);
         for (String group : groups) {
             oldKeys.discard(new CleanupQueue.Partition(database.id(), group), effective);
         }

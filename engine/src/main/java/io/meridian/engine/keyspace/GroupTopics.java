@@ -38,8 +38,8 @@ public final class GroupTopics {
     }
 
     /**
-     * A number that rises whenever a segment may have been added or removed, but not when one grows. It differs between
-     * replicas, and continues across a snapshot install. Needs no lock.
+     * A number that rises whenever a segment may have been added or removed, but not when an append extends one. It
+     * differs between replicas, and continues across a snapshot install. Needs no lock.
      */
     public long segmentsVersion() {
         return segmentsVersion.get();

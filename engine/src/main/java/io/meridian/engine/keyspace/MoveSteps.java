@@ -177,6 +177,10 @@ public final class MoveSteps {
             batch.add(chunk);
             long bytesBefore = keys.memoryBytes(database);
             MovedBatch.apply(batch, keys, database, version, types, nowMillis);
+            if (keys.databases().topics.memoryBytes(database) > 0) {
+                // A segment's row may have grown without an append, so that the file now lacks its end.
+                keys.databases().topics.segmentsChanged();
+            }
             if (keys.featureLevel() >= FeatureLevels.LEVEL_3) {
                 storage.arrived(database, keys.memoryBytes(database) - bytesBefore, keys.wallSecond(nowMillis));
             }

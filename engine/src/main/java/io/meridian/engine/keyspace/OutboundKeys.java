@@ -194,7 +194,7 @@ public final class OutboundKeys {
     /** Takes the next batch of the scan, which may be empty, or a batch of changed keys if many have piled up. */
     public Batch takeNext() {
         // Alternate, so that keys that keep changing cannot starve the scan.
-        hasTakenChanged = !hasTakenChanged && changedBytes > CHANGED_BYTES_MAX / 4;
+        hasTakenChanged = !hasTakenChanged && hasManyChanges();
         if (hasTakenChanged) {
             return takeChanged();
         }
@@ -210,6 +210,11 @@ public final class OutboundKeys {
             tag = 0;
         }
         return batch;
+    }
+
+    /** Whether changed keys must be taken soon, before their names exceed the memory limit. */
+    public boolean hasManyChanges() {
+        return changedBytes > CHANGED_BYTES_MAX / 4;
     }
 
     /** How many keys changed after they were read. */

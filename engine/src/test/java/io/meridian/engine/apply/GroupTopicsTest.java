@@ -145,9 +145,18 @@ class GroupTopicsTest {
         }
         assertThat(arriving.segmentsVersion()).isGreaterThan(version);
 
+        Segment longer = append(0);
+        version = arriving.segmentsVersion();
+        revision = receive(target, revision, outbound.takeChanged());
+        assertThat(arriving.segmentsVersion())
+                .as("a longer row arrives without its bytes")
+                .isGreaterThan(version);
+
         var _ = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, to));
         for (TestTopics group : List.of(topics, target)) {
-            assertThat(group.redis.state().topics().segments(0)).isEqualTo(segments);
+            assertThat(group.redis.state().topics().segments(0))
+                    .hasSameSizeAs(segments)
+                    .startsWith(longer);
             assertThat(group.redis.state().topics().maintenance().of(0)).isEqualTo(Alarms.NEVER);
             assertThatThrownBy(() -> group.run(new Maintain())).hasMessage(Errors.KEYS_MOVING.line());
         }

@@ -6,6 +6,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.topic.model.TopicTotals;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -56,6 +57,11 @@ public final class MoveSourceReplica {
     /** The heap bytes of the database's keys in this group. */
     public long memoryBytes(int database) {
         return state.read(group -> group.memoryBytes(database));
+    }
+
+    /** The counters of the database's topics in this group, whether or not the group serves them. */
+    public TopicTotals topics(int database) {
+        return state.read(group -> group.topics().totals(database));
     }
 
     /** The number of the database's keys in this group, whether or not the group serves them. */

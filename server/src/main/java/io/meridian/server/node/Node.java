@@ -355,6 +355,7 @@ public final class Node implements AutoCloseable {
                 .addTo(operations);
         new RecoveryOperations(
                         serving.router().catalog(),
+                        serving.store(),
                         serving.router(),
                         serving.metadata().moves())
                 .addTo(operations);

@@ -118,7 +118,7 @@ public final class ReplicaRepair {
                 .sorted(Comparator.comparingInt(this::failureCount))
                 .toList();
         for (MissingSegment missing : due) {
-            if (!shared.disk.hasSpaceToReceive(missing.bytes() + SPARE_BYTES, false)) {
+            if (!hasSpaceFor(missing.bytes())) {
                 reportProblem("the disk has no space for them");
                 return false;
             }
@@ -132,6 +132,10 @@ public final class ReplicaRepair {
             LOG.info("group {}: this node has fetched all segments that it lacked", owner.group);
         }
         return false;
+    }
+
+    private boolean hasSpaceFor(long bytes) throws IOException {
+        return shared.disk.hasSpaceToReceive(bytes + SPARE_BYTES, false);
     }
 
     private boolean isDue(MissingSegment missing) {
@@ -208,6 +212,7 @@ public final class ReplicaRepair {
                 .setMissingBytes(status.missingBytes())
                 .setUnavailableSegments(status.unavailable().size())
                 .setProblem(status.problem())
+                .setLacksSpace(status.missingBytes() > 0 && !hasSpaceFor(status.missingBytes()))
                 .build();
     }
 
