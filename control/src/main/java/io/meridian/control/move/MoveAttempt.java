@@ -102,7 +102,7 @@ final class MoveAttempt {
         }
         requireSameTarget(left);
         if (!left.hasOldKeys(from)) {
-            sourceSteps.propose(Step.STAY, from);
+            sourceSteps.propose(Step.STAY, from.with(targetSteps.entry()));
         } else if (!left.next().hasSamePlacement(from)) {
             LateFence.set(sourceSteps, from, moves);
         }

@@ -129,7 +129,7 @@ final class HiddenKeys implements MeteredKeyspace {
 
     @Override
     public int epochFloor() {
-        return group.auxiliary().leaderEpochs().floor();
+        return group.auxiliary().leaderEpochs().floorOf(view.database);
     }
 
     @Override

@@ -122,15 +122,33 @@ public final class MoveSteps {
         return put(now.swept(Stage.SWEEPING, ((long) number << Integer.SIZE) + next));
     }
 
-    /** Resumes serving any keys that the group gave away, and fences out earlier movers. */
-    public KeyOwnership resume(long revision) {
+    /**
+     * Resumes serving any keys that the group gave away, and fences out earlier movers.
+     *
+     * @param current the layout in effect, with a recent fence of the other group if that may have been failed over
+     */
+    public KeyOwnership resume(long revision, Layout current) {
         KeyOwnership now = at(revision);
         KeyOwnership resumed = put(now.at(now.stage() == Stage.LEFT ? Stage.SETTLED : now.stage()));
-        if (resumed.isMain() && !now.isMain()) {
-            // The other group may have served the topics, and then lost its records in a failover.
+        if (resumed.isMain() && !now.isMain() && mayHaveLostWrites(now, current)) {
             changeLeaderEpoch(epoch -> leaderEpochs.next(epoch, keys.wallSecond(nowMillis)));
         }
         return resumed;
+    }
+
+    /** Whether the group that was to become the main group may have served, and then lost that in a failover. */
+    private static boolean mayHaveLostWrites(KeyOwnership left, Layout current) {
+        String target = left.next().main();
+        return current.generation() > left.layout().generation()
+                || epochOf(target, current) > epochOf(target, left.next());
+    }
+
+    private static long epochOf(String group, Layout layout) {
+        return layout.fences().stream()
+                .filter(fence -> fence.group().equals(group))
+                .mapToLong(Layout.Fence::epoch)
+                .max()
+                .orElse(0);
     }
 
     /** Stops serving the keys that the next layout assigns to another group. */
@@ -145,7 +163,7 @@ public final class MoveSteps {
         KeyOwnership left = put(now.at(Stage.LEFT, now.layout(), next));
         if (now.isMain() && !left.isMain()) {
             // Only the row moves, and the other group's floor may be lower.
-            changeLeaderEpoch(_ -> leaderEpochs.floor());
+            changeLeaderEpoch(_ -> leaderEpochs.floorOf(database));
         }
         return left;
     }
@@ -177,7 +195,9 @@ public final class MoveSteps {
             batch.add(chunk);
             long bytesBefore = keys.memoryBytes(database);
             MovedBatch.apply(batch, keys, database, version, types, nowMillis);
-            if (keys.databases().topics.memoryBytes(database) > 0) {
+            if (!now.isMain() && keys.databases().topics.memoryBytes(database) > 0) {
+                leaderEpochs.receive(
+                        database, keys.databases().topics.totals(database).epoch());
                 // A segment's row may have grown without an append, so that the file now lacks its end.
                 keys.databases().topics.segmentsChanged();
             }
@@ -196,7 +216,6 @@ public final class MoveSteps {
         keys.effects().usersChanged(database);
         storage.startServing(database, keys.wallSecond(nowMillis));
         keys.residency().arrived(database);
-        leaderEpochs.observe(keys.databases().topics.totals(database).epoch());
         KeyOwnership serving = put(now.at(Stage.SETTLED, next, next));
         if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
             // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.

@@ -12,7 +12,7 @@ public interface SegmentKeyspace extends HiddenKeyspace {
     /** Wakes the consumers that wait for a topic. */
     void topicChanged(long topic);
 
-    /** The lowest leader epoch of all databases of the group. */
+    /** The lowest leader epoch of the database, which failovers and restores of its group raise. */
     int epochFloor();
 
     /** Takes a leader epoch that is above this one, and that no history of the database has had. */

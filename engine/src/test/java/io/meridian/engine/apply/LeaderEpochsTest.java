@@ -37,7 +37,13 @@ class LeaderEpochsTest {
     }
 
     private static int epochOf(TestTopics group) {
-        return group.state().totals().epoch();
+        return epochOf(group.redis.state());
+    }
+
+    private static int epochOf(GroupState state) {
+        return TopicCommands.stateOf(state.view(0, 0, 0, 0), TopicLimits.DEFAULT)
+                .totals()
+                .epoch();
     }
 
     private static void apply(TestTopics group, Section section) {
@@ -91,10 +97,7 @@ class LeaderEpochsTest {
         assertThat(replica.state.epoch()).isEqualTo(7);
 
         replica.wake(0);
-        assertThat(TopicCommands.stateOf(replica.state.view(0, 0, 0, 0), TopicLimits.DEFAULT)
-                        .totals()
-                        .epoch())
-                .isPositive();
+        assertThat(epochOf(replica.state)).isPositive();
     }
 
     @Test
@@ -129,10 +132,50 @@ class LeaderEpochsTest {
     }
 
     @Test
-    void aMoveCarriesTheEpochAndAFallbackRaisesIt() {
+    void aMoveCarriesTheEpochOfAFailover() {
         apply(topics, new Section.Epoch(7));
         int epoch = epochOf(topics);
         TestTopics target = new TestTopics();
+
+        moveTo(target);
+
+        assertThat(epochOf(target)).isEqualTo(epoch);
+    }
+
+    @Test
+    void onlyFailoversAfterItsArrivalRaiseTheEpochOfAMovedDatabase() throws IOException {
+        TestTopics target = new TestTopics();
+        apply(target, new Section.Epoch(7));
+        var _ = target.redis.run("FLUSHALL");
+
+        moveTo(target);
+        GroupState restarted = SnapshotTest.load(SnapshotTest.save(target.redis.state()));
+        assertThat(epochOf(restarted)).isZero();
+
+        restarted.startEpoch(8);
+        assertThat(epochOf(restarted)).isPositive();
+    }
+
+    @Test
+    void aSourceThatResumesRaisesTheEpochOnlyIfTheTargetMayHaveLostRecords() {
+        Layout unchanged = FROM.with(new Layout.Fence("eu/0", 1, 5, 0));
+        Layout failedOver = FROM.with(new Layout.Fence("eu/0", 1, 5, 7));
+        Layout fallback = TO.moved(Bytes.EMPTY, "us/0");
+
+        assertThat(epochAfterResuming(unchanged)).isZero();
+        assertThat(epochAfterResuming(failedOver)).isPositive();
+        assertThat(epochAfterResuming(fallback)).isPositive();
+    }
+
+    private static int epochAfterResuming(Layout current) {
+        TestTopics source = withOneRecord();
+        long revision = send(source, MoveCommands.line(Step.LEAVE, "us/0", adopt(source, "us/0", FROM), TO))
+                .revision();
+        var _ = send(source, MoveCommands.line(Step.STAY, "us/0", revision, current));
+        return epochOf(source);
+    }
+
+    private void moveTo(TestTopics target) {
         long sourceRevision = adopt(topics, "us/0", FROM);
         long revision = send(target, MoveCommands.line(Step.EXPECT, "eu/0", adopt(target, "eu/0", FROM), FROM))
                 .revision();
@@ -140,14 +183,9 @@ class LeaderEpochsTest {
         while (!outbound.isScanComplete()) {
             revision = receive(target, revision, outbound.takeNext());
         }
-        sourceRevision = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, TO))
-                .revision();
+        var _ = send(topics, MoveCommands.line(Step.LEAVE, "us/0", sourceRevision, TO));
         revision = receive(target, revision, outbound.takeChanged());
         revision = receive(target, revision, outbound.takeAuxiliaryState(0));
         var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, TO));
-        assertThat(epochOf(target)).isEqualTo(epoch);
-
-        var _ = send(topics, MoveCommands.line(Step.STAY, "us/0", sourceRevision, FROM));
-        assertThat(epochOf(topics)).isGreaterThan(epoch);
     }
 }

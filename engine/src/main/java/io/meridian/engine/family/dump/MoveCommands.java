@@ -115,7 +115,7 @@ public final class MoveCommands {
                     switch (step) {
                         case ADOPT -> steps.adopt(group, layout);
                         case SWEEP -> steps.sweep();
-                        case STAY -> steps.resume(revision);
+                        case STAY -> steps.resume(revision, layout);
                         case LEAVE -> steps.leave(revision, layout);
                         case EXPECT -> steps.startReceiving(revision);
                         case OPEN -> steps.startServing(revision, layout);
