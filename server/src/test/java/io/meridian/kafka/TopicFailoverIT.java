@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What Kafka's clients and the operator see of records that a forced failover has lost. */
 @Tag("long")
 final class TopicFailoverIT {
-    private static final String SETTINGS = "raft: {election: 700ms}";
+    private static final String SETTINGS = "raft: {election: 700ms}\n";
 
     @TempDir
     private Path folder;

@@ -222,7 +222,7 @@ record MissedSwitch(
         }
         Path file = Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-messages.jsonl");
         try (DatabaseWalk walk = walkOf(replica, partition)) {
-            if (walk.cursor().hasHiddenKeys()) {
+            if (walk.cursor().hasQueue()) {
                 LOG.warn(
                         "group {} may have accepted messages for a queue that had moved away. {} lists the {} messages that the group last had",
                         partition.group(),

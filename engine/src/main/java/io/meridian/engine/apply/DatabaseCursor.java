@@ -34,7 +34,6 @@ public final class DatabaseCursor {
     private final int featureLevel;
     private final long keyCount;
     private final long memoryBytes;
-    private final boolean hasHiddenKeys;
     private final long queueBytes;
     private final int topics;
     private final List<Segment> segments;
@@ -50,7 +49,6 @@ public final class DatabaseCursor {
         this.state = state;
         this.index = state.appliedIndex();
         this.memoryBytes = state.memoryBytes(database);
-        this.hasHiddenKeys = state.databases().hiddenBytes(database) > 0;
         this.queueBytes =
                 state.databases().hiddenBytes(database) - state.topics().memoryBytes(database);
         this.topics = state.topics().totals(database).topics();
@@ -101,10 +99,6 @@ public final class DatabaseCursor {
     /** The number of keys in the captured state, including expired ones but not hidden ones. */
     public long keyCount() {
         return keyCount;
-    }
-
-    public boolean hasHiddenKeys() {
-        return hasHiddenKeys;
     }
 
     public boolean hasQueue() {

@@ -205,7 +205,7 @@ public final class GroupTopics {
             return Bytes.of(new byte[] {(byte) tag});
         }
 
-        private static <V> V decode(Table<V> table, Object slot) {
+        static <V> V decode(Table<V> table, Object slot) {
             return table.codec().decode(((StringValue) Slot.value(slot)).peek());
         }
 

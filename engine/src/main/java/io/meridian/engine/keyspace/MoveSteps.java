@@ -6,17 +6,20 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.database.LeaderEpochs;
+import io.meridian.engine.keyspace.GroupTopics.Rows;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.KeyOwnerships;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.model.TopicSummary;
 import io.meridian.engine.topic.model.TopicTotals;
 import io.meridian.engine.usage.StorageLedger;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -176,7 +179,7 @@ public final class MoveSteps {
         }
         TopicTotals after = before.withEpochAtLeast(lowest.applyAsInt(before.epoch()));
         if (!after.equals(before)) {
-            Bytes key = GroupTopics.Rows.keyOf(TopicSummary.TOTALS.tag());
+            Bytes key = Rows.keyOf(TopicSummary.TOTALS.tag());
             keys.atToChange(database, HiddenKeyspace.NUMBER)
                     .put(key, HiddenKeys.slotOf(key, TopicSummary.TOTALS.codec().encode(after), version));
         }
@@ -222,7 +225,29 @@ public final class MoveSteps {
             HiddenKeys.keepingSecrets(
                     keys, database, version, () -> keys.flushes().drop(database, HiddenKeyspace.NUMBER));
         }
+        if (serving.isMain() && !now.isMain()) {
+            sealSegments();
+        }
         return serving;
+    }
+
+    /**
+     * Until this group has fetched a segment, it reads the source's file, which must therefore match the row. The
+     * quota of partitions bounds the changes.
+     */
+    private void sealSegments() {
+        if (keys.databases().topics.totals(database).segments() == 0) {
+            return;
+        }
+        NumberedKeys hidden = keys.atToChange(database, HiddenKeyspace.NUMBER);
+        for (Object slot : Objects.requireNonNull(hidden.index)
+                .between(Rows.keyOf(Segment.TABLE.tag()), Rows.keyOf(Segment.TABLE.tag() + 1))) {
+            Segment segment = Rows.decode(Segment.TABLE, slot);
+            if (!segment.isSealed()) {
+                Bytes key = Slot.key(slot);
+                hidden.put(key, HiddenKeys.slotOf(key, Segment.TABLE.codec().encode(segment.sealed()), version));
+            }
+        }
     }
 
     private boolean hasIncompleteHiddenKeys() {

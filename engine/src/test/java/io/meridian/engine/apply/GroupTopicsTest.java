@@ -164,6 +164,7 @@ class GroupTopicsTest {
         revision = receive(target, revision, outbound.takeAuxiliaryState(0));
         var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, to));
         outbound.close();
+        assertThat(arriving.segments(0)).hasSameSizeAs(segments).allMatch(Segment::isSealed);
         version = state.topics().segmentsVersion();
         var _ = adopt(topics, "us/0", to);
         assertThat(arriving.maintenance().of(0)).isEqualTo(dueMillis);
