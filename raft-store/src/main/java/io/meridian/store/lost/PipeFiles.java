@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the lost writes that are safe for {@code redis-cli --pipe}, in one file per database. Not thread-safe.
  *
  * <p>Scripts of users with limited rights are omitted, because they would run with the operator's rights. Requests to
- * the queue's HTTP API and to topics are omitted too. A request keeps its idempotency key. Transactions with WATCH go into a second
- * file, since whether they ran depended on a state that is gone. Signed requests that the group may have run too go
- * into a third.
+ * the queue's HTTP API and to topics are omitted too. A request keeps its idempotency key. Transactions with WATCH go
+ * into a second file, since whether they ran depended on a state that is gone. Signed requests that the group may have
+ * run too go into a third.
  */
 final class PipeFiles implements Closeable {
     static final String SUFFIX = ".resp";

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * A folder of lost writes or a kept replica, for erasing deleted databases. Only one thread at a time may use a folder,
  * also through {@link LostFolder}.
  *
- * <p>Apart from its segment files, an old replica is removed whole or not at all. Its log cannot be applied without any one database's earlier
- * entries or sleep file, and it may have the only copy of other databases' writes.
+ * <p>Apart from its segment files, an old replica is removed whole or not at all. Its log cannot be applied without any
+ * one database's earlier entries or sleep file, and it may have the only copy of other databases' writes.
  */
 public record SetAsideFolder(Path path) {
     private static final Pattern FILE_OF_DATABASE = Pattern.compile("database-(\\d{1,9})[-.].*");
