@@ -293,7 +293,7 @@ public final class Import {
         return (plan.isDryRun() ? "would import " : "imported ")
                 + counted(contents.keys(), "key", "keys") + " and "
                 + counted(contents.libraries(), "library", "libraries") + " of functions"
-                + (plan.existing() == Existing.FLUSH ? ", replacing everything that the database had" : "")
+                + (plan.existing() == Existing.FLUSH ? ", replacing the database's keys and functions" : "")
                 + (skippedCount == 0 ? "" : "\nskipped: " + counted(skippedCount, "key", "keys"))
                 + (contents.modules().isEmpty()
                         ? ""
