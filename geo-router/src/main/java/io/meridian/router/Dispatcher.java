@@ -21,6 +21,7 @@ import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.session.CommandRecorder;
 import io.meridian.router.session.FanOut;
 import io.meridian.router.session.Login;
+import io.meridian.router.session.NewPasswords;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
@@ -52,6 +53,7 @@ final class Dispatcher {
     private final Subscriptions subscriptions;
     private final TrackedKeys tracking;
     private final Login login;
+    private final NewPasswords passwords;
     private final ClientQuota quota;
     private final PipelineOrder order;
     private final Routing routing;
@@ -69,7 +71,7 @@ final class Dispatcher {
     private long iteration = -1;
 
     /** The parts that may reject or postpone a command. */
-    record Gates(Login login, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
+    record Gates(Login login, NewPasswords passwords, PipelineOrder order, ClientPauses pauses, WakeWait wake) {}
 
     /** The parts that run commands. */
     record Runners(
@@ -93,6 +95,7 @@ final class Dispatcher {
         this.routing = parts.routing();
         this.counters = recorder.counters();
         this.login = gates.login();
+        this.passwords = gates.passwords();
         this.order = gates.order();
         this.pauses = gates.pauses();
         this.wake = gates.wake();
@@ -129,6 +132,9 @@ final class Dispatcher {
             Args args = login.prepared(command, line);
             subscriptions.check(command.spec());
             isAllowed = true;
+            if (!passwords.tryAttachKeys(command.spec(), line, args)) {
+                return backpressure.apply();
+            }
             if (pauses.isAny() && mustPause(command, args)) {
                 paused(true);
                 return postpone();

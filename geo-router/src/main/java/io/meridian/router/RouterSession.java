@@ -34,6 +34,7 @@ import io.meridian.router.script.ScriptCalls;
 import io.meridian.router.session.CommandRecorder;
 import io.meridian.router.session.GroupAccess;
 import io.meridian.router.session.Login;
+import io.meridian.router.session.NewPasswords;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
@@ -134,6 +135,7 @@ public final class RouterSession implements Session {
                 parts,
                 new Dispatcher.Gates(
                         login,
+                        new NewPasswords(parts, login, credentials.sasl()),
                         order,
                         sessions.rules().pauses(),
                         new WakeWait(parts, transactions, groups.peers()::call)),

@@ -33,6 +33,7 @@ public final class Catalog {
     // Looked up for each batch of writes. Changed under the monitor.
     private final DatabaseMap<TimeLimits> timeLimits = new DatabaseMap<>();
     private final Map<String, Database> byName = new ConcurrentHashMap<>();
+    private final Map<String, Database> byUuid = new ConcurrentHashMap<>();
     private final Map<AccessToken, Login> logins = new ConcurrentHashMap<>();
     private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
 
@@ -177,12 +178,14 @@ public final class Catalog {
         timeLimits.put(database.id(), database.time());
         byId.put(database.id(), database);
         byName.put(database.name(), database);
+        database.record().ifPresent(record -> byUuid.put(record.getUuid(), database));
         database.users().forEach(user -> logins.put(user.token(), new Login(database, user)));
     }
 
     /** Removes the name and the tokens that still lead to this version of a database. */
     private void unindex(Database old) {
         byName.remove(old.name(), old);
+        old.record().ifPresent(record -> byUuid.remove(record.getUuid(), old));
         old.users().forEach(user -> logins.remove(user.token(), new Login(old, user)));
     }
 
@@ -227,6 +230,11 @@ public final class Catalog {
 
     public Optional<Database> find(int id) {
         return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Finds a managed database by its id in the management API. */
+    public Optional<Database> findByUuid(String uuid) {
+        return Optional.ofNullable(byUuid.get(uuid));
     }
 
     /** A database's time limits, or none if it is unknown. Neither locks nor allocates. */

@@ -6,6 +6,7 @@ import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.placement.Layout;
 import io.meridian.proto.DatabaseRecord;
+import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.UserRecord;
 import java.time.Duration;
@@ -121,7 +122,23 @@ public record Database(
                 user.getName(),
                 new AccessToken(user.getTokenSha256()),
                 user.getReadOnly(),
-                ifSet(!user.getConsistency().isEmpty(), user.getConsistency()).map(Consistency::parse));
+                ifSet(!user.getConsistency().isEmpty(), user.getConsistency()).map(Consistency::parse),
+                ScramKeys.from(user.getScramKeys()));
+    }
+
+    /** The users that the management API has created for Kafka clients. They are not among {@link #users}. */
+    public List<KafkaCredentialRecord> kafkaCredentials() {
+        return record.isPresent() ? record.get().getKafkaCredentialsList() : List.of();
+    }
+
+    /** The Kafka credential that logs in as this user, if there is one. */
+    public Optional<KafkaCredentialRecord> kafkaCredential(String user) {
+        for (KafkaCredentialRecord credential : kafkaCredentials()) {
+            if (credential.getUser().equals(user)) {
+                return Optional.of(credential);
+            }
+        }
+        return Optional.empty();
     }
 
     static <T> Optional<T> ifSet(boolean isSet, T value) {

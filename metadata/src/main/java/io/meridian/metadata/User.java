@@ -7,7 +7,8 @@ import java.util.Optional;
  * A configured user of a database, with its access mode and an optional consistency level that overrides the
  * database's.
  */
-public record User(String name, AccessToken token, boolean isReadOnly, Optional<Consistency> consistency) {
+public record User(
+        String name, AccessToken token, boolean isReadOnly, Optional<Consistency> consistency, ScramKeys scramKeys) {
     /** The user name that applies when a client gives a token without a name. */
     public static final String DEFAULT = "default";
 
@@ -18,5 +19,10 @@ public record User(String name, AccessToken token, boolean isReadOnly, Optional<
         if (!Names.isUserName(name)) {
             throw new IllegalArgumentException("'" + name + "' is not " + Names.USER_EXPECTED);
         }
+    }
+
+    /** Creates a user that cannot log in with SCRAM. */
+    public User(String name, AccessToken token, boolean isReadOnly, Optional<Consistency> consistency) {
+        this(name, token, isReadOnly, consistency, ScramKeys.NONE);
     }
 }

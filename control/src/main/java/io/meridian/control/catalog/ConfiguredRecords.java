@@ -87,6 +87,7 @@ final class ConfiguredRecords {
         return UserRecord.newBuilder()
                 .setName(user.name())
                 .setTokenSha256(user.token().sha256())
+                .setScramKeys(user.scramKeys().stored())
                 .setReadOnly(user.isReadOnly())
                 .setConsistency(user.consistency().map(Consistency::text).orElse(""))
                 .build();

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.catalog;
 
+import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.DatabaseToken;
+import io.meridian.metadata.ScramKeys;
+import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.DatabaseRecordOrBuilder;
 import io.meridian.proto.UserRecord;
@@ -16,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Makes the tokens of managed databases. With a key they are derived from the record, so that any node with that key
- * can show them again; without one they are random. Records hold only their digests. Thread-safe.
+ * can show them again; without one they are random. Records hold only their digests and SCRAM keys. Thread-safe.
  */
 final class TokenIssuer {
     private final Optional<AccessToken> key;
@@ -35,6 +39,9 @@ final class TokenIssuer {
         for (UserRecord.Builder user : record.getUsersBuilderList()) {
             String token = derive(record, user.getName()).orElseGet(() -> randomToken(record.getId()));
             user.setTokenSha256(AccessToken.of(token).sha256());
+            if (!user.getName().equals(User.QUEUE_READER) || !DatabaseIds.isCreated(record.getId())) {
+                user.setScramKeys(ScramKeys.of(Bytes.of(token)).stored());
+            }
             tokens.put(user.getName(), token);
         }
         return new DatabaseTokens(tokens);

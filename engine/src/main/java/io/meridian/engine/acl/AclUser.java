@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     passwords, if it has any
  * @param skipsSanitizing the skip-sanitize-payload flag; stored only for compatibility with Redis' tools
  * @param passwords the SHA-256 of each password, in lower-case hex
+ * @param scramKeys the SCRAM keys of some of the passwords, by digest. They are opaque here, and no reply shows them
  * @param level the name of the user's read consistency level; empty for the database's default
  * @param selectors the root selector, followed by those given in parentheses
  * @param createdIndex the index of the log entry that created the user, which distinguishes it from a later user
@@ -34,14 +38,19 @@ public record AclUser(
         boolean isNoPass,
         boolean skipsSanitizing,
         List<String> passwords,
+        Map<String, Bytes> scramKeys,
         String level,
         List<Selector> selectors,
         long createdIndex) {
     /** A user without rules, who cannot authenticate and has no permissions. */
-    public static final AclUser NEW = new AclUser(false, false, false, List.of(), "", List.of(Selector.NOTHING), 0);
+    public static final AclUser NEW =
+            new AclUser(false, false, false, List.of(), Map.of(), "", List.of(Selector.NOTHING), 0);
 
     /** The prefix of the rule that sets {@link #level}. */
     public static final String LEVEL = "CONSISTENCY=";
+
+    /** How many passwords keep their SCRAM keys. A login tries each of them. */
+    public static final int SCRAM_PASSWORDS_MAX = 8;
 
     private static final int RULES_MAX = 1_000;
     private static final int BYTES_MAX = 64 << 10;
@@ -57,12 +66,25 @@ public record AclUser(
 
     public AclUser {
         passwords = List.copyOf(passwords);
+        scramKeys = Map.copyOf(scramKeys);
         selectors = List.copyOf(selectors);
     }
 
     /** A copy that records the index of the entry that created the user. */
     public AclUser createdAt(long index) {
-        return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, level, selectors, index);
+        return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, scramKeys, level, selectors, index);
+    }
+
+    /** A copy with these SCRAM keys too. Keys are dropped with their password, and beyond the newest passwords. */
+    public AclUser withScramKeys(Map<String, Bytes> more) {
+        Map<String, Bytes> kept = new TreeMap<>();
+        for (String digest : passwords.reversed()) {
+            Bytes keys = more.getOrDefault(digest, scramKeys.get(digest));
+            if (keys != null && kept.size() < SCRAM_PASSWORDS_MAX) {
+                kept.put(digest, keys);
+            }
+        }
+        return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, kept, level, selectors, createdIndex);
     }
 
     /** Whether this is an invalid user name. */
@@ -157,7 +179,7 @@ public record AclUser(
         }
         if (word.startsWith(LEVEL)) {
             String other = word.substring(LEVEL.length()).toLowerCase(Locale.ROOT);
-            return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, other, selectors, createdIndex);
+            return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, scramKeys, other, selectors, createdIndex);
         }
         if (rule.isEmpty()) {
             throw new BadRuleException(BadRuleException.SYNTAX);
@@ -179,13 +201,16 @@ public record AclUser(
 
     private @Nullable AclUser named(String rule) {
         return switch (rule) {
-            case "ON" -> new AclUser(true, isNoPass, skipsSanitizing, passwords, level, selectors, createdIndex);
-            case "OFF" -> new AclUser(false, isNoPass, skipsSanitizing, passwords, level, selectors, createdIndex);
+            case "ON" ->
+                new AclUser(true, isNoPass, skipsSanitizing, passwords, scramKeys, level, selectors, createdIndex);
+            case "OFF" ->
+                new AclUser(false, isNoPass, skipsSanitizing, passwords, scramKeys, level, selectors, createdIndex);
             case "NOPASS" -> with(true, List.of());
             case "RESETPASS" -> with(false, List.of());
-            case "SANITIZE-PAYLOAD" -> new AclUser(isOn, isNoPass, false, passwords, level, selectors, createdIndex);
+            case "SANITIZE-PAYLOAD" ->
+                new AclUser(isOn, isNoPass, false, passwords, scramKeys, level, selectors, createdIndex);
             case "SKIP-SANITIZE-PAYLOAD" ->
-                new AclUser(isOn, isNoPass, true, passwords, level, selectors, createdIndex);
+                new AclUser(isOn, isNoPass, true, passwords, scramKeys, level, selectors, createdIndex);
             case "RESET" -> NEW.createdAt(createdIndex);
             case "CLEARSELECTORS" -> with(selectors.subList(0, 1), Optional.empty());
             default -> null;
@@ -253,13 +278,14 @@ public record AclUser(
     }
 
     private AclUser with(boolean open, List<String> others) {
-        return new AclUser(isOn, open, skipsSanitizing, others, level, selectors, createdIndex);
+        return new AclUser(isOn, open, skipsSanitizing, others, scramKeys, level, selectors, createdIndex)
+                .withScramKeys(Map.of());
     }
 
     private AclUser with(List<Selector> some, Optional<Selector> more) {
         List<Selector> all = new ArrayList<>(some);
         more.ifPresent(all::add);
-        return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, level, all, createdIndex);
+        return new AclUser(isOn, isNoPass, skipsSanitizing, passwords, scramKeys, level, all, createdIndex);
     }
 
     /** Whether a password with this digest authenticates the user. */
@@ -276,7 +302,13 @@ public record AclUser(
         int parts = passwords.size()
                 + selectors.size()
                 + selectors.stream().mapToInt(Selector::size).sum();
-        return (long) PART_BYTES * (2 + parts) + text().length();
+        return (long) PART_BYTES * (2 + parts + scramKeys.size()) + size();
+    }
+
+    /** The length of the rules and the SCRAM keys. */
+    long size() {
+        return text().length()
+                + scramKeys.values().stream().mapToLong(Bytes::length).sum();
     }
 
     /** The flags in ACL GETUSER's reply. */
@@ -306,8 +338,13 @@ public record AclUser(
 
     void writeTo(ByteWriter out) {
         out.u8((isOn ? 1 : 0) | (isNoPass ? 2 : 0) | (skipsSanitizing ? 4 : 0));
-        out.varint(passwords.size());
+        out.varint(passwords.size() + scramKeys.size());
         passwords.forEach(digest -> out.bytes(Bytes.of(digest)));
+        // Version 0.2.0 takes these for digests that match no password, so it can still follow an upstream's users.
+        passwords.stream()
+                .filter(scramKeys::containsKey)
+                .forEach(
+                        digest -> out.bytes(Errors.quoting(digest, Objects.requireNonNull(scramKeys.get(digest)), "")));
         out.bytes(Bytes.of(level));
         Rights.write(selectors, out);
         out.varint(createdIndex);
@@ -316,12 +353,27 @@ public record AclUser(
     static AclUser readFrom(ByteReader in) {
         int flags = in.u8();
         List<String> passwords = new ArrayList<>();
+        Map<String, Bytes> scramKeys = new TreeMap<>();
         for (int left = in.count(); left > 0; left--) {
-            passwords.add(in.bytes().toString());
+            Bytes entry = in.bytes();
+            if (entry.length() > DIGEST_CHARS) {
+                scramKeys.put(
+                        entry.slice(0, DIGEST_CHARS).toString(),
+                        entry.slice(DIGEST_CHARS, entry.length()).copy());
+            } else {
+                passwords.add(entry.toString());
+            }
         }
         String level = in.bytes().toString();
         List<Selector> selectors = Rights.read(in);
         return new AclUser(
-                (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, passwords, level, selectors, in.varint());
+                (flags & 1) != 0,
+                (flags & 2) != 0,
+                (flags & 4) != 0,
+                passwords,
+                scramKeys,
+                level,
+                selectors,
+                in.varint());
     }
 }

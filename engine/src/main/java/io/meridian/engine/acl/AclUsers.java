@@ -146,7 +146,7 @@ public final class AclUsers {
     }
 
     private static long sizeOf(Bytes name, Optional<AclUser> user) {
-        return user.map(one -> (long) one.text().length()).orElse(0L) + name.length();
+        return user.map(AclUser::size).orElse(0L) + name.length();
     }
 
     /** A copy that later changes do not affect. */
@@ -203,5 +203,30 @@ public final class AclUsers {
     /** Decodes the result of {@link #encoded(Map)}; empty input gives no users. */
     public static Map<Bytes, AclUser> configuredIn(Bytes encoded) {
         return encoded.isEmpty() ? Map.of() : readFrom(new ByteReader(encoded)).all(Map.of());
+    }
+
+    /** Extends the result of {@link #encoded(Map)} by the SCRAM keys of a command's passwords, by digest. */
+    public static Bytes withScramKeys(Bytes encoded, Map<String, Bytes> keys) {
+        ByteWriter out = new ByteWriter(encoded.length() + 256);
+        readFrom(new ByteReader(encoded)).writeTo(out);
+        out.varint(keys.size());
+        new TreeMap<>(keys).forEach((digest, one) -> {
+            out.bytes(Bytes.of(digest));
+            out.bytes(one);
+        });
+        return out.toBytes();
+    }
+
+    /** Decodes what {@link #withScramKeys} has added, if anything. */
+    public static Map<String, Bytes> scramKeysIn(Bytes encoded) {
+        Map<String, Bytes> keys = new TreeMap<>();
+        if (!encoded.isEmpty()) {
+            ByteReader in = new ByteReader(encoded);
+            var _ = readFrom(in);
+            for (int left = in.remaining() > 0 ? in.count() : 0; left > 0; left--) {
+                keys.put(in.bytes().toString(), in.bytes().copy());
+            }
+        }
+        return keys;
     }
 }

@@ -66,6 +66,7 @@ public final class Credentials {
     private final CatalogRefreshes refreshes;
     private final Set<String> configuredNames;
     private final SignedLogins signed;
+    private final SaslLogins sasl;
 
     public Credentials(Catalog catalog, CommandTable commands) {
         this.catalog = catalog;
@@ -77,6 +78,7 @@ public final class Credentials {
                 .map(User::name)
                 .collect(Collectors.toUnmodifiableSet());
         this.signed = new SignedLogins(this, catalog, users, refreshes);
+        this.sasl = new SaslLogins(this, catalog, users, refreshes);
     }
 
     /** Sets the clock that times the refreshes of the catalog. */
@@ -95,6 +97,10 @@ public final class Credentials {
 
     public SignedLogins signed() {
         return signed;
+    }
+
+    public SaslLogins sasl() {
+        return sasl;
     }
 
     public ActiveUsers users() {

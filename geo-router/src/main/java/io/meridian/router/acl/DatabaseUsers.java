@@ -11,8 +11,10 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.metadata.Catalog;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.ScramKeys;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseView;
+import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.router.common.Access;
 import io.meridian.router.route.FeedWire;
 import io.meridian.router.route.RemoteReplica;
@@ -120,7 +122,19 @@ final class DatabaseUsers {
     }
 
     private Snapshot snapshot(Database database, boolean isKnown, AclUsers changed) {
-        return new Snapshot(database, isKnown, changed, changed.all(usersOf(database)), new ConcurrentHashMap<>());
+        NavigableMap<Bytes, AclUser> all = changed.all(usersOf(database));
+        // These are added last, so that no ACL command can change one, or keep it alive after its deletion.
+        database.kafkaCredentials().forEach(credential -> all.put(Bytes.of(credential.getUser()), userOf(credential)));
+        return new Snapshot(database, isKnown, changed, all, new ConcurrentHashMap<>());
+    }
+
+    /** A user without any permission for commands. Its rights to topics come from the record. */
+    private static AclUser userOf(KafkaCredentialRecord credential) {
+        String digest = credential.getTokenSha256();
+        return AclUser.NEW
+                .with(rules("on #" + digest))
+                .withScramKeys(
+                        Map.of(digest, ScramKeys.from(credential.getScramKeys()).encoded()));
     }
 
     private static List<Bytes> rules(String text) {
@@ -139,6 +153,7 @@ final class DatabaseUsers {
                             isOpen && user.name().equals(User.DEFAULT),
                             false,
                             List.of(user.token().sha256()),
+                            Map.of(),
                             user.consistency().map(Consistency::text).orElse(""),
                             rulesOf(database, user).selectors(),
                             0));

@@ -504,7 +504,8 @@ final class NodeConfigBuilder {
                     user,
                     tokens.ofUser(name, user),
                     values.get(DatabaseSettings.USER_READ_ONLY, name, user),
-                    values.find(DatabaseSettings.USER_CONSISTENCY, name, user)));
+                    values.find(DatabaseSettings.USER_CONSISTENCY, name, user),
+                    tokens.scramKeysOf(name, user)));
         }
         return new Database(
                 name,

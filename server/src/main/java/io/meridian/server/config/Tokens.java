@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.engine.Bytes;
 import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.ScramKeys;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
@@ -28,6 +30,8 @@ final class Tokens {
     private final BiConsumer<String, String> report;
     // By the holder's path in the configuration.
     private final Map<String, AccessToken> tokens = new HashMap<>();
+    // The tokens that were given as such, and not as a digest.
+    private final Map<AccessToken, String> clearTexts = new HashMap<>();
     private Optional<AccessToken> peerSecret = Optional.empty();
 
     /**
@@ -156,7 +160,9 @@ final class Tokens {
         }
         Optional<Path> file = values.find(holder.file(), holder.at());
         if (file.isEmpty()) {
-            return values.find(holder.token(), holder.at()).or(() -> values.find(holder.digest(), holder.at()));
+            return values.textOf(holder.token(), holder.at())
+                    .map(this::remember)
+                    .or(() -> values.find(holder.digest(), holder.at()));
         }
         return readFile(holder.file().at(holder.at()), file.get(), warn);
     }
@@ -171,10 +177,16 @@ final class Tokens {
         return Optional.of(checked(path, "the variable " + name, token, warn));
     }
 
-    private static AccessToken checked(String path, String source, String token, BiConsumer<String, String> warn) {
+    private AccessToken checked(String path, String source, String token, BiConsumer<String, String> warn) {
         LikelyMistakes.inSecret(token, "put the secret itself there")
                 .ifPresent(message -> warn.accept(path, "names " + source + ", whose content " + message));
-        return AccessToken.of(token);
+        return remember(token);
+    }
+
+    private AccessToken remember(String clearText) {
+        AccessToken token = AccessToken.of(clearText);
+        clearTexts.put(token, clearText);
+        return token;
     }
 
     /** @param path the setting that names the file */
@@ -202,6 +214,14 @@ final class Tokens {
     /** A user's token; requires that {@link #read} reported no problem. */
     AccessToken ofUser(String database, String user) {
         return of(Holder.user(database, user));
+    }
+
+    /** Derives the SCRAM keys of a user's token. That is slow, so only a node with a Kafka port does it. */
+    ScramKeys scramKeysOf(String database, String user) {
+        String clearText = clearTexts.get(ofUser(database, user));
+        return clearText == null || !values.has(KafkaSettings.LISTEN)
+                ? ScramKeys.NONE
+                : ScramKeys.of(Bytes.of(clearText));
     }
 
     AccessToken ofOperator(String name) {

@@ -156,9 +156,13 @@ public final class AclCommands {
             }
             List<Bytes> rules = args.bytesFrom(3);
             Map<Bytes, AclUser> configured = AclUsers.configuredIn(args.attached());
+            Map<String, Bytes> scramKeys = AclUsers.scramKeysIn(args.attached());
+            if (!scramKeys.isEmpty()) {
+                args.requireLevel(FeatureLevels.LEVEL_3);
+            }
             return (Mutation) (keys, at) -> {
                 AclUser before = keys.users().find(name, configured).orElseGet(() -> AclUser.NEW.createdAt(at.index()));
-                keys.usersToChange().put(name, before.with(rules), configured);
+                keys.usersToChange().put(name, before.with(rules).withScramKeys(scramKeys), configured);
                 return Reply.OK;
             };
         }

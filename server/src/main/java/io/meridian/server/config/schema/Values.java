@@ -60,6 +60,11 @@ public final class Values {
                 .map(setting.type().parser());
     }
 
+    /** The text that was given for a setting. */
+    public Optional<String> textOf(Setting<?> setting, String... names) {
+        return Optional.ofNullable(rawValues.get(setting.at(names))).map(RawValue::text);
+    }
+
     public boolean has(Setting<?> setting, String... names) {
         return rawValues.containsKey(setting.at(names));
     }

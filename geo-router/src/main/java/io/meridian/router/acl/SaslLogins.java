@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.router.acl;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.DatabaseIds;
+import io.meridian.engine.acl.AclUser;
+import io.meridian.metadata.AccessToken;
+import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.ScramKeys;
+import io.meridian.metadata.User;
+import io.meridian.router.common.Access;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Authenticates Kafka clients. Their login name is {@code database/user}, a database alone, or a user alone as for
+ * AUTH. A database is given by its name, its id or its UUID. A {@code +level} suffix is ignored.
+ *
+ * <p>Safe for any thread. The methods throw CommandException like {@link Credentials#open(Bytes)}.
+ */
+public final class SaslLogins {
+    private static final Pattern ID = Pattern.compile("[0-9]{1,9}");
+    private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    /** Stands for the id of a database whose UUID this node does not know. No database has it. */
+    private static final int UNKNOWN_ID = -1;
+
+    private final Credentials credentials;
+    private final Catalog catalog;
+    private final ActiveUsers users;
+    private final CatalogRefreshes refreshes;
+    private volatile Optional<ScramDerivations> derivations = Optional.empty();
+
+    /** Tests whether the client has one of a user's passwords. */
+    @FunctionalInterface
+    private interface Proof {
+        /** The digest of that password. */
+        Optional<String> digestIn(Database database, AclUser user);
+    }
+
+    SaslLogins(Credentials credentials, Catalog catalog, ActiveUsers users, CatalogRefreshes refreshes) {
+        this.credentials = credentials;
+        this.catalog = catalog;
+        this.users = users;
+        this.refreshes = refreshes;
+    }
+
+    /** Makes ACL SETUSER derive SCRAM keys. Call this before clients connect. */
+    public void enable(ScramDerivations background) {
+        derivations = Optional.of(background);
+    }
+
+    /** Empty for a router that has no threads besides its event loops. */
+    public Optional<ScramDerivations> derivations() {
+        return derivations;
+    }
+
+    /** Authenticates by password, for PLAIN and for HTTP Basic. It accepts everything that AUTH accepts. */
+    public Optional<Access> open(Bytes name, Bytes password) {
+        String login = withoutLevel(name.toString());
+        String digest = AclUser.digestOf(password);
+        return find(login, digest, (_, _) -> Optional.of(digest)).or(() -> credentials.open(Bytes.of(login), password));
+    }
+
+    /**
+     * Authenticates by a SCRAM proof. Unlike a password, a proof does not identify a database: a user alone must be in
+     * the configuration file, or in the only or the anonymous database.
+     *
+     * @param attempt identifies this login, and is the same when the call is repeated
+     * @param isProven whether the proof was made with the password of these keys
+     */
+    public Optional<Access> open(String name, String attempt, Predicate<ScramKeys> isProven) {
+        String login = withoutLevel(name);
+        Proof proof = (database, user) -> scramKeysOf(database, user).entrySet().stream()
+                .filter(keys -> isProven.test(keys.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        return find(login, attempt, proof).or(() -> login.contains("/") ? Optional.empty() : findUser(login, proof));
+    }
+
+    private static String withoutLevel(String name) {
+        int plus = name.indexOf('+');
+        return plus < 0 ? name : name.substring(0, plus);
+    }
+
+    /** Tries the database that a login name starts with. */
+    private Optional<Access> find(String login, String attempt, Proof proof) {
+        int slash = login.indexOf('/');
+        String named = slash < 0 ? login : login.substring(0, slash);
+        return refreshes.lookUp(
+                attempt,
+                managedId(named),
+                () -> databaseOf(named)
+                        .flatMap(database -> findIn(
+                                database,
+                                slash < 0 ? impliedUsers(database) : List.of(login.substring(slash + 1)),
+                                proof)));
+    }
+
+    private Optional<Database> databaseOf(String named) {
+        return catalog.find(named)
+                .or(() -> ID.matcher(named).matches()
+                        ? catalog.find(Integer.parseInt(named))
+                        : catalog.findByUuid(named));
+    }
+
+    /** The managed database that a name stands for, whose record may be newer than this node's catalog. */
+    private OptionalInt managedId(String named) {
+        Optional<Database> known = databaseOf(named);
+        if (known.isPresent()) {
+            return known.get().isManaged() ? OptionalInt.of(known.get().id()) : OptionalInt.empty();
+        }
+        if (ID.matcher(named).matches()) {
+            int id = Integer.parseInt(named);
+            return DatabaseIds.isCreated(id) ? OptionalInt.of(id) : OptionalInt.empty();
+        }
+        return UUID.matcher(named).matches() ? OptionalInt.of(UNKNOWN_ID) : CatalogRefreshes.idInName(named);
+    }
+
+    /** The users that a database's name alone stands for. As with AUTH, any token of a created database will do. */
+    private static List<String> impliedUsers(Database database) {
+        return database.isCreated() ? database.users().stream().map(User::name).toList() : List.of(User.DEFAULT);
+    }
+
+    private Optional<Access> findUser(String user, Proof proof) {
+        Optional<Database> implied = catalog.configured().size() == 1
+                ? catalog.find(catalog.configured().getFirst().id())
+                : catalog.anonymous();
+        // Elsewhere only a configured token counts, because two databases may have set the same password.
+        Proof byToken = (database, found) -> proof.digestIn(database, found)
+                .filter(digest -> catalog.login(user, new AccessToken(digest))
+                        .filter(login -> login.database().id() == database.id())
+                        .isPresent());
+        return implied.flatMap(database -> findIn(database, List.of(user), proof))
+                .or(() -> catalog.preloaded().stream()
+                        .filter(configured -> configured.hasUser(user))
+                        .flatMap(configured -> catalog.find(configured.id()).stream())
+                        .flatMap(database -> findIn(database, List.of(user), byToken).stream())
+                        .findFirst());
+    }
+
+    private Optional<Access> findIn(Database database, List<String> names, Proof proof) {
+        DatabaseUsers of = users.of(database);
+        return credentials.orNotLoaded(
+                of,
+                () -> names.stream()
+                        .map(Bytes::of)
+                        .flatMap(name -> Optional.ofNullable(of.current().all().get(name))
+                                .flatMap(user -> proof.digestIn(database, user))
+                                .flatMap(digest -> credentials.byPassword(of, name, digest, Optional.empty()))
+                                .stream())
+                        .findFirst());
+    }
+
+    /** The keys of a user's passwords, by digest: those from ACL SETUSER, and those of the database's own tokens. */
+    private Map<String, ScramKeys> scramKeysOf(Database database, AclUser user) {
+        Map<String, ScramKeys> keys = new HashMap<>();
+        // A node without a Kafka port has no keys to put into the record of a database that it adopts.
+        Stream<Database> configured = database.isManaged() && !database.isCreated()
+                ? catalog.configured().stream().filter(original -> original.id() == database.id())
+                : Stream.empty();
+        Stream.concat(Stream.of(database), configured)
+                .flatMap(source -> source.users().stream())
+                .filter(own -> !own.scramKeys().equals(ScramKeys.NONE)
+                        && user.passwords().contains(own.token().sha256()))
+                .forEach(own -> keys.put(own.token().sha256(), own.scramKeys()));
+        user.scramKeys().forEach((digest, encoded) -> keys.put(digest, new ScramKeys(encoded)));
+        return keys;
+    }
+}
