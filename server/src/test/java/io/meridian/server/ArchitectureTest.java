@@ -92,11 +92,12 @@ final class ArchitectureTest {
             kafka.api kafka.record kafka.admin kafka.cluster kafka.produce kafka.fetch
             kafka.maintenance kafka.session
             kafka.leader kafka.group.shard kafka.group kafka.transaction
-            kafka.wire kafka
+            kafka.sasl kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster
-            management.region management.redis management.backup management.usage management.diagnostics management
+            management.region management.redis management.backup management.usage management.diagnostics
+            management.kafka management
 
             server.config.schema server.config server.log server.tls server.metrics server.trace server.audit
             server.admin server.info server.node server.cli server.demo server

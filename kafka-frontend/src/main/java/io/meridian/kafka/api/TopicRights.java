@@ -2,8 +2,7 @@
 package io.meridian.kafka.api;
 
 /**
- * What a user may do with topics and consumer groups. The ACL rules for the keys {@code topic:<name>} and
- * {@code group:<name>} decide it.
+ * What a user may do with topics and consumer groups, according to its ACL rules or its Kafka credential.
  */
 public interface TopicRights {
     /** Whether the user may know that a topic exists, and see its partitions, offsets and settings. */

@@ -7,8 +7,8 @@ import io.meridian.engine.command.Permissions;
 import io.meridian.kafka.api.TopicRights;
 
 /**
- * Derives a user's rights from what it may do with a stream at the key {@code topic:<name>}, {@code group:<name>} or
- * {@code transaction:<id>}.
+ * Derives an ACL user's rights from what it may do with a stream at the key {@code topic:<name>},
+ * {@code group:<name>} or {@code transaction:<id>}.
  */
 record KeyRights(Permissions permissions, CommandTable commands) implements TopicRights {
     @Override
@@ -23,7 +23,8 @@ record KeyRights(Permissions permissions, CommandTable commands) implements Topi
 
     @Override
     public boolean mayAdminister(String topic) {
-        return allows("DEL", "topic:" + topic);
+        // DEL needs only write access, which must not let a producer destroy what it cannot read.
+        return mayConsume(topic) && mayProduce(topic) && allows("DEL", "topic:" + topic);
     }
 
     @Override

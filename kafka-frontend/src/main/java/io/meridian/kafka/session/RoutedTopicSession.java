@@ -38,7 +38,11 @@ public final class RoutedTopicSession implements TopicSession {
 
     @Override
     public TopicRights rights() {
-        return new KeyRights(access().permissions(), node.router().commands());
+        Access now = access();
+        return now.definition()
+                .kafkaCredential(now.user())
+                .<TopicRights>map(CredentialRights::new)
+                .orElseGet(() -> new KeyRights(now.permissions(), node.router().commands()));
     }
 
     @Override

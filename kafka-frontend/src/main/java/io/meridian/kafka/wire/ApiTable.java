@@ -51,6 +51,7 @@ final class ApiTable {
     private ApiVersionsResponseData versions() {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
         apis.values().forEach(api -> response.apiKeys().add(rangeOf(api)));
+        SaslLogin.VERSIONS.forEach((key, newest) -> response.apiKeys().add(rangeOf(key, 0, newest)));
         return response;
     }
 
@@ -63,9 +64,13 @@ final class ApiTable {
     }
 
     private static ApiVersionsResponseData.ApiVersion rangeOf(KafkaApi api) {
+        return rangeOf(api.key(), api.minVersion(), api.maxVersion());
+    }
+
+    private static ApiVersionsResponseData.ApiVersion rangeOf(ApiKeys key, int minVersion, int maxVersion) {
         return new ApiVersionsResponseData.ApiVersion()
-                .setApiKey(api.key().id)
-                .setMinVersion((short) api.minVersion())
-                .setMaxVersion((short) api.maxVersion());
+                .setApiKey(key.id)
+                .setMinVersion((short) minVersion)
+                .setMaxVersion((short) maxVersion);
     }
 }

@@ -53,9 +53,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     /** Java's producer has five requests in flight; librdkafka's has any number. */
     private static final int IN_FLIGHT_MAX = 16;
 
-    private static final int LOGIN_FRAME_BYTES_MAX = 16 * 1024;
     private static final int CLIENT_NAME_CHARS_MAX = 128;
     private static final long USERS_RETRY_MILLIS = 50;
+
+    /** As in Kafka. It slows down a client that retries, and hides how long the check of its password took. */
+    private static final long FAILED_LOGIN_DELAY_MILLIS = 100;
 
     /** How long a response may stay unread, and a request may hold budget that others wait for. */
     private static final long STALL_MILLIS = 15_000;
@@ -70,6 +72,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     private Exchange.@Nullable Peer peer;
     // The request whose handler is running; null if there is none.
     private @Nullable Slot running;
+    // The login's frame, which waits for the earlier responses. No later frame is taken until it is answered.
+    private FrameReader.@Nullable Frame loginFrame;
+    // The timer that continues the login; null unless it is delayed.
+    private @Nullable Future<?> loginDelay;
     private @Nullable Future<?> deadline;
     private @Nullable Future<?> stallCheck;
     // What the previous check found: the partial frame, and the oldest request.
@@ -81,7 +87,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     private boolean isStopped;
     private boolean closesWhenAnswered;
 
-    private record Open(RouterSession session, SessionChannel commands, RoutedTopicSession topics) {}
+    private record Open(RouterSession session, SessionChannel commands, RoutedTopicSession topics, SaslLogin login) {}
 
     private static final class Slot {
         private final FrameReader.Frame frame;
@@ -115,7 +121,18 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         session.client().library("LIB-NAME", "kafka");
         SessionChannel commands =
                 new SessionChannel(session, loop, port.limits().requestBytesMax());
-        open = new Open(session, commands, new RoutedTopicSession(port.node(), commands));
+        open = new Open(
+                session,
+                commands,
+                new RoutedTopicSession(port.node(), commands),
+                new SaslLogin(port, session, this, channel.alloc()));
+        startLoginDeadline();
+    }
+
+    private void startLoginDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
         deadline = schedule(
                 this::checkDeadline,
                 Math.min(port.limits().loginMillis(), port.limits().idleMillis()));
@@ -142,7 +159,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         }
         if (!isStopped) {
             try {
-                readFrames();
+                do {
+                    readFrames();
+                } while (advanceLogin());
             } catch (InvalidRequestException refused) {
                 refuseInput(String.valueOf(refused.getMessage()));
             }
@@ -150,7 +169,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
             // Reading goes on during a long Fetch, so that a disconnect is noticed.
             channel.config().setAutoRead(!frames.hasBacklog() && !isInputShutdown);
         }
-        if (slots.isEmpty() && (closesWhenAnswered || (isInputShutdown && !frames.hasBacklog()))) {
+        if (slots.isEmpty()
+                && loginDelay == null
+                && (closesWhenAnswered || (isInputShutdown && !frames.hasBacklog()))) {
             var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> kill());
         } else if (stallCheck == null && (!slots.isEmpty() || frames.partial() != null)) {
             stallCheck = schedule(this::checkStall, STALL_MILLIS / 2);
@@ -162,22 +183,69 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         port.counts().refusedFrame();
         LOG.debug("disconnecting {}: {}", remoteAddress(), reason);
         frames.close();
+        releaseLoginFrame();
         closesWhenAnswered = true;
     }
 
     private void readFrames() {
         boolean hasAccess = open().session.access().isPresent();
-        while (slots.size() < (hasAccess ? IN_FLIGHT_MAX : 1)) {
-            FrameReader.Frame frame = frames.next(hasAccess ? port.limits().requestBytesMax() : LOGIN_FRAME_BYTES_MAX);
+        while (loginFrame == null && slots.size() < (hasAccess ? IN_FLIGHT_MAX : 1)) {
+            FrameReader.Frame frame =
+                    frames.next(hasAccess ? port.limits().requestBytesMax() : SaslLogin.FRAME_BYTES_MAX);
             if (frame == null) {
                 return;
             }
             ByteBuffer bytes = frame.bytes();
+            if (open().login.owns(bytes)) {
+                loginFrame = frame;
+                return;
+            }
             if (bytes.remaining() < Short.BYTES || !ApiKeys.hasId(bytes.getShort(0))) {
                 frame.release();
                 throw new InvalidRequestException("a request with an unknown key");
             }
             slots.add(new Slot(frame, ApiKeys.forId(bytes.getShort(0))));
+        }
+    }
+
+    /** Handles the login's frame if it is its turn. Returns whether the next frame may be taken. */
+    private boolean advanceLogin() {
+        if (loginFrame == null || loginDelay != null || !slots.isEmpty()) {
+            return false;
+        }
+        boolean hadAccess = open().session.access().isPresent();
+        switch (open().login.handle(loginFrame.bytes())) {
+            case SaslLogin.Outcome.Retry() -> delayLogin(this::advance, USERS_RETRY_MILLIS);
+            case SaslLogin.Outcome.Fail(ByteBuf response) -> {
+                stop();
+                var _ = channel.write(response);
+                delayLogin(this::closeAfterReply, FAILED_LOGIN_DELAY_MILLIS);
+            }
+            case SaslLogin.Outcome.Respond(ByteBuf response) -> {
+                releaseLoginFrame();
+                var _ = channel.writeAndFlush(response);
+                if (hadAccess) {
+                    startLoginDeadline();
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void delayLogin(Runnable action, long millis) {
+        loginDelay = schedule(
+                () -> {
+                    loginDelay = null;
+                    action.run();
+                },
+                millis);
+    }
+
+    private void releaseLoginFrame() {
+        if (loginFrame != null) {
+            loginFrame.release();
+            loginFrame = null;
         }
     }
 
@@ -197,6 +265,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
             return;
         }
         running = slot;
+        if (slot.key != ApiKeys.API_VERSIONS) {
+            open().login.requestStarted();
+        }
         if (slot.key != ApiKeys.API_VERSIONS && access.get().isProvisional()) {
             // Handlers check rights themselves, so they need the real ones. The deadline ends this wait.
             var _ = schedule(this::handlerReturned, USERS_RETRY_MILLIS);
@@ -359,6 +430,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     void stop() {
         isStopped = true;
         frames.close();
+        releaseLoginFrame();
         while (!slots.isEmpty() && slots.getLast().exchange == null) {
             discard(slots.removeLast());
         }
@@ -404,7 +476,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
     public void channelInactive(ChannelHandlerContext ctx) {
         stop();
         discardAll();
-        Stream.of(deadline, stallCheck).filter(Objects::nonNull).forEach(timer -> timer.cancel(false));
+        Stream.of(deadline, stallCheck, loginDelay).filter(Objects::nonNull).forEach(timer -> timer.cancel(false));
         if (open != null) {
             open.session.close();
             open.commands.close();
