@@ -17,6 +17,7 @@ import io.meridian.management.audit.AuditTrail;
 import io.meridian.management.identity.Accounts;
 import io.meridian.management.identity.Principals;
 import io.meridian.management.identity.TokenPrincipals;
+import io.meridian.management.kafka.CredentialEndpoints;
 import io.meridian.management.redis.DataAccess;
 import io.meridian.management.redis.DatabaseChanges;
 import io.meridian.management.redis.DatabaseEndpoints;
@@ -96,6 +97,7 @@ public final class ManagementApi {
         endpoints.addAll(settings.endpoints());
         QueueUsers queueUsers = new QueueUsers(databases, views, node.states(), options.regions());
         endpoints.addAll(new QueueUserEndpoints(lookup, changes, settings, queueUsers, config.plans()).endpoints());
+        endpoints.addAll(new CredentialEndpoints(lookup, databases, store).endpoints());
         endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
         endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());
         endpoints.addAll(new TeamEndpoints(directory, databases.records(), trail).endpoints());

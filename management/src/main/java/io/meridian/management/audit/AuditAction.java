@@ -18,7 +18,9 @@ public enum AuditAction {
     RESTORE_BACKUP(31, "Restore Backup"),
     DELETE_BACKUP(32, "Delete Backup"),
     RESET_SLOW_LOG(40, "Reset Slow Log"),
-    KILL_CLIENT(41, "Kill Client");
+    KILL_CLIENT(41, "Kill Client"),
+    CREATE_KAFKA_CREDENTIAL(50, "Create Kafka Credential"),
+    DELETE_KAFKA_CREDENTIAL(51, "Delete Kafka Credential");
 
     private final int number;
     private final String title;

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The routes below {@code /v2/kafka}, where a database is a Kafka cluster.
+ *
+ * <p>Start reading at {@link io.meridian.management.kafka.CredentialEndpoints}.
+ */
+@NullMarked
+package io.meridian.management.kafka;
+
+import org.jspecify.annotations.NullMarked;
