@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest;
 
+import io.netty.channel.ChannelPromise;
+
 /** The processing of one request, from its start to its response. Confined to the event loop. */
 interface Exchange {
     void start();
@@ -19,6 +21,11 @@ interface Exchange {
     /** See {@link io.meridian.router.common.Connection#hasRunningHandler}. */
     default boolean hasRunningHandler() {
         return false;
+    }
+
+    /** Returns the promise with which the response is written, so that the exchange can learn its outcome. */
+    default ChannelPromise observe(ChannelPromise sent) {
+        return sent;
     }
 
     /** Called when the client has disconnected. */

@@ -61,6 +61,8 @@ final class RequestAssembler {
     private final HeldInput held;
     // The request being assembled. If null, incoming content belongs to a rejected request.
     private @Nullable RestRequest head;
+    // Null unless that request belongs to a service.
+    private @Nullable RestService service;
     private boolean buffersBody;
     // Null unless that request is signed.
     private @Nullable BodyDigest bodyDigest;
@@ -181,8 +183,9 @@ final class RequestAssembler {
         }
         String path = RequestTarget.path(request.uri());
         bodyDigest = null;
-        if (server.service().paths().test(path)) {
-            readServiceHead(request, origin);
+        service = server.serviceFor(path, request);
+        if (service != null) {
+            readServiceHead(service, request, origin);
             return;
         }
         Routes.Match match = connection.admission() == null ? server.routes().find(request.method(), path) : null;
@@ -222,11 +225,11 @@ final class RequestAssembler {
         }
     }
 
-    private void readServiceHead(HttpRequest request, ClientOrigin origin) {
+    private void readServiceHead(RestService selected, HttpRequest request, ClientOrigin origin) {
         RestException refusal = null;
         buffersBody = false;
         try {
-            ServiceHead accepted = ServiceHead.of(request, origin, connection, tokens);
+            ServiceHead accepted = ServiceHead.of(selected, request, origin, connection, tokens);
             head = accepted.request();
             buffersBody = head.access().isPresent();
             bodyBytesMax = accepted.bodyBytesMax();
@@ -417,6 +420,7 @@ final class RequestAssembler {
         RestRequest request = head;
         if (isLast && request != null) {
             head = null;
+            service = null;
             timeouts.onRequest();
             connection.enqueue(complete(request));
         }
@@ -437,6 +441,10 @@ final class RequestAssembler {
 
     /** Queues an error response behind the earlier requests, and ignores all further input. */
     private void refuse(HttpResponseStatus status, String line) {
+        if (service != null && service.errors().isPresent()) {
+            refuse(RestResponse.of(service.errorFormat().render(status, line)));
+            return;
+        }
         RestFormat format = head == null ? RestFormat.JSON : RestFormat.ofRefused(head.path(), head.headers());
         refuse(server.refusal(format, status, line));
     }

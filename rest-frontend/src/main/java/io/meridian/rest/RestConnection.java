@@ -225,7 +225,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     private void start(RestRequest request) {
         RestResponse refusal = request.refusal();
         if (refusal != null) {
-            write(refusal, request);
+            write(refusal, request, null);
             return;
         }
         ChannelHandlerContext open = Objects.requireNonNull(context);
@@ -350,12 +350,13 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         Traffic traffic = Objects.requireNonNull(session).traffic();
         traffic.read(request.body().bytes().length());
         traffic.written(response.body().bytes().length());
+        Exchange answered = running;
         finishRequest(request);
-        write(response, request);
+        write(response, request, answered);
         startNext();
     }
 
-    private void write(RestResponse response, RestRequest request) {
+    private void write(RestResponse response, RestRequest request, @Nullable Exchange answered) {
         ChannelHandlerContext open = context;
         if (open == null) {
             return;
@@ -364,11 +365,12 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         if (!keepAlive) {
             closing = true;
         }
-        ChannelPromise sent = server.unsent().charge(response.body().bytes().length(), open);
+        ChannelPromise charged = server.unsent().charge(response.body().bytes().length(), open);
+        ChannelPromise sent = answered == null ? charged : answered.observe(charged);
         try {
             wire.writeResponse(open, response, request, keepAlive, sent);
         } catch (RuntimeException | OutOfMemoryError failed) {
-            var _ = sent.trySuccess();
+            sent.cancel(false);
             closeAfterError(failed);
             return;
         }

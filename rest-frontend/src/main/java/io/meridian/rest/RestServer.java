@@ -41,6 +41,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.BindException;
@@ -53,6 +54,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The REST port: accepts connections from HTTP clients. */
 public final class RestServer implements AutoCloseable {
@@ -66,7 +68,7 @@ public final class RestServer implements AutoCloseable {
     private final UnsentResponseBudget unsent;
     private final RequestParser parser;
     private final Routes routes;
-    private final RestService service;
+    private final List<RestService> services;
     private final RespEncoder resp;
     private final IssuedTokens issuedTokens = new IssuedTokens();
     private final LongSupplier nanoTime;
@@ -106,7 +108,7 @@ public final class RestServer implements AutoCloseable {
      *     unauthenticated request, so an anonymous route gets a path and a query of at most 300 characters each, no
      *     body, and only the headers that determine the response's encoding and CORS headers. A streamed response over
      *     HTTP/1.1 is delimited by closing the connection.
-     * @param service takes precedence over routes and commands, also on a {@link RestMount}
+     * @param services take precedence over routes and commands, also on a {@link RestMount}
      * @param loops serve the connections; the caller shuts them down
      * @param address port 0 picks a free port
      * @throws BindException if the port is in use
@@ -116,7 +118,7 @@ public final class RestServer implements AutoCloseable {
             RestLimits limits,
             Health health,
             Routes routes,
-            RestService service,
+            List<RestService> services,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -130,7 +132,7 @@ public final class RestServer implements AutoCloseable {
                 System::nanoTime,
                 health,
                 routes,
-                service,
+                services,
                 resp,
                 loops,
                 channelType,
@@ -150,7 +152,7 @@ public final class RestServer implements AutoCloseable {
             LongSupplier nanoTime,
             Health health,
             Routes routes,
-            RestService service,
+            List<RestService> services,
             RespEncoder resp,
             EventLoopGroup loops,
             Class<? extends ServerChannel> channelType,
@@ -169,7 +171,7 @@ public final class RestServer implements AutoCloseable {
             }
         }
         this.routes = BuiltInRoutes.of(health).and(routes);
-        this.service = service;
+        this.services = List.copyOf(services);
         this.resp = resp;
         this.origins = origins;
         this.signatures = new SignatureVerifier(router);
@@ -299,8 +301,15 @@ public final class RestServer implements AutoCloseable {
         return routes;
     }
 
-    RestService service() {
-        return service;
+    /** The service that a request belongs to, or null. */
+    @Nullable
+    RestService serviceFor(String path, HttpRequest request) {
+        for (RestService service : services) {
+            if (service.selector().test(path, request)) {
+                return service;
+            }
+        }
+        return null;
     }
 
     OpenEventStreams eventStreams(EventExecutor loop) {

@@ -7,6 +7,8 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.http.Call;
 import io.meridian.http.ErrorFormat;
+import io.meridian.http.Handler;
+import io.meridian.http.Request;
 import io.meridian.http.Response;
 import io.meridian.metadata.Consistency;
 import io.meridian.rest.message.RestErrors;
@@ -19,13 +21,16 @@ import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
 import io.meridian.router.service.RequestSession;
+import io.netty.channel.ChannelPromise;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Serves a request to the {@link RestService}, and runs its handler's commands in the connection's session. */
+/** Serves a request to a {@link RestService}, and runs its handler's commands in the connection's session. */
 final class ServiceExchange implements Exchange {
     private static final Reply.Failure NOT_RUN =
             FailureKind.TRYAGAIN.failure("the connection has closed, and the command was not run");
@@ -37,7 +42,9 @@ final class ServiceExchange implements Exchange {
     private final RouterSession session;
     private final Executor loop;
     private final Call call;
+    private final ErrorFormat errors;
     private final boolean isGuest;
+    private final CompletableFuture<Boolean> delivery = new CompletableFuture<>();
     // The command that the session has not accepted yet.
     private @Nullable Args deferred;
     // Null unless the handler is waiting for a reply.
@@ -46,12 +53,22 @@ final class ServiceExchange implements Exchange {
     private boolean wrote;
     private boolean isHandling;
 
+    /** A service as the handler of a call, whose request has the session as its principal. */
+    record Bound(RestService service) implements Handler {
+        @Override
+        public CompletionStage<Response> handle(Request request) {
+            return service.handler()
+                    .apply(request, request.principal(RequestSession.class).orElseThrow());
+        }
+    }
+
     ServiceExchange(RestConnection connection, RestRequest request, RouterSession session, Executor loop) {
         this.connection = connection;
         this.request = request;
         this.session = session;
         this.loop = loop;
         this.call = Objects.requireNonNull(request.call());
+        this.errors = ((Bound) call.handler()).service().errorFormat();
         this.isGuest = call.head().principal(Caller.class).orElse(null) instanceof Caller.Guest;
     }
 
@@ -65,7 +82,8 @@ final class ServiceExchange implements Exchange {
                 throw RestException.of(RouterErrors.LOOKUP_PENDING);
             }
         } catch (RestException refused) {
-            connection.respondWhenReady(() -> RestResponse.error(refused.status(), refused.line()), request);
+            connection.respondWhenReady(
+                    () -> RestResponse.of(errors.render(refused.status(), refused.line())), request);
             return;
         }
         access = opened;
@@ -74,7 +92,6 @@ final class ServiceExchange implements Exchange {
             session.exemptFromQuota();
         }
         session.beginRequest();
-        session.consistencyControl().level(Consistency.LINEARIZABLE);
         RequestSettings.applyTrace(request, session);
         session.client().select(0);
         isHandling = true;
@@ -82,7 +99,7 @@ final class ServiceExchange implements Exchange {
                 call.route(),
                 call.handler(),
                 call.head().withPrincipal(Optional.of(new Loan(opened, connection.actor()))));
-        var _ = lent.run(request.body().array(), ErrorFormat.JSON)
+        var _ = lent.run(request.body().array(), errors)
                 .thenAcceptAsync(response -> connection.orFail(() -> respond(response)), loop);
     }
 
@@ -98,18 +115,30 @@ final class ServiceExchange implements Exchange {
         connection.respondWhenReady(
                 () -> wrote || connection.server().unsent().hasCapacity(response.body().length)
                         ? RestResponse.of(response)
-                        : RestResponse.error(
-                                RestErrors.statusOf(RestErrors.TOO_MUCH_UNSENT), RestErrors.TOO_MUCH_UNSENT.line()),
+                        : dropResponse(),
                 request);
     }
 
-    private void submit(Args line, ReplySink sink) {
+    private RestResponse dropResponse() {
+        delivery.complete(false);
+        return RestResponse.of(
+                errors.render(RestErrors.statusOf(RestErrors.TOO_MUCH_UNSENT), RestErrors.TOO_MUCH_UNSENT.line()));
+    }
+
+    @Override
+    public ChannelPromise observe(ChannelPromise sent) {
+        ChannelPromise observed = sent.isVoid() ? sent.channel().newPromise() : sent;
+        return observed.addListener(written -> delivery.complete(written.isSuccess()));
+    }
+
+    private void submit(Args line, Consistency level, ReplySink sink) {
         int bytesMax = connection.limits().requestBytesMax();
         if (connection.isClosed()) {
             sink.reply(NOT_RUN);
         } else if (line.byteCount() > bytesMax) {
             sink.reply(Errors.requestTooLarge(bytesMax, line.byteCount()));
         } else {
+            session.consistencyControl().level(level);
             deferred = line;
             waiting = sink;
             connection.orFail(this::resume);
@@ -173,6 +202,7 @@ final class ServiceExchange implements Exchange {
 
     @Override
     public void onClosed() {
+        delivery.complete(false);
         answer(deferred == null ? UNANSWERED : NOT_RUN);
     }
 
@@ -202,9 +232,14 @@ final class ServiceExchange implements Exchange {
         }
 
         @Override
-        public void execute(Args line, ReplySink sink) {
+        public CompletionStage<Boolean> delivery() {
+            return delivery;
+        }
+
+        @Override
+        public void execute(Args line, Consistency level, ReplySink sink) {
             try {
-                loop.execute(() -> submit(line, sink));
+                loop.execute(() -> submit(line, level, sink));
             } catch (RejectedExecutionException _) {
                 sink.reply(NOT_RUN);
             }

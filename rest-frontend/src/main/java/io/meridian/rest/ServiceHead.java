@@ -6,6 +6,7 @@ import io.meridian.engine.DatabaseMap;
 import io.meridian.http.Call;
 import io.meridian.http.Request;
 import io.meridian.http.RequestTarget;
+import io.meridian.http.Response;
 import io.meridian.http.Route;
 import io.meridian.rest.message.RestErrors;
 import io.meridian.rest.message.RestException;
@@ -15,7 +16,6 @@ import io.meridian.router.common.Access;
 import io.meridian.router.common.ClientOrigin;
 import io.meridian.router.common.RouterErrors;
 import io.meridian.router.service.Caller;
-import io.meridian.router.service.RequestSession;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.HttpConversionUtil.ExtensionHeaderNames;
@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The head of a request to the {@link RestService}, once its caller is known.
+ * The head of a request to a {@link RestService}, once its caller is known.
  *
  * @param request has an access unless the caller is anonymous
  * @param budgetKey the database in whose name the body takes budget
@@ -33,12 +33,19 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
     private static final int GUESTS = DatabaseMap.IDS_MAX;
 
     /** The service does its own routing, so this route only stands for it in a {@link Call}. */
-    private static final Route ROUTE = Route.anonymous(Route.ANY, "/{path...}", RestService.NONE.anonymous());
+    private static final Route ROUTE = Route.anonymous(
+            Route.ANY,
+            "/{path...}",
+            _ -> Response.empty(HttpResponseStatus.NOT_FOUND).now());
 
     /** Authenticates a request. Throws CommandException if this node cannot decide yet. */
-    static ServiceHead of(HttpRequest request, ClientOrigin origin, RestConnection connection, AccessLookup tokens)
+    static ServiceHead of(
+            RestService service,
+            HttpRequest request,
+            ClientOrigin origin,
+            RestConnection connection,
+            AccessLookup tokens)
             throws RestException {
-        RestService service = connection.server().service();
         if (!connection.wire().isPipelined()) {
             // The HTTP/2 codec has added these, and a service may pass headers on.
             for (ExtensionHeaderNames added : ExtensionHeaderNames.values()) {
@@ -65,6 +72,10 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
                 Access access = open(token, origin, connection, tokens);
                 yield new ServiceHead(routed(request, head, access, origin, service), bytesMax, access.databaseId());
             }
+            case Caller.Login login -> {
+                Access access = open(login, origin, connection);
+                yield new ServiceHead(routed(request, head, access, origin, service), bytesMax, access.databaseId());
+            }
             case Caller.Guest guest -> {
                 Access access = guest.access();
                 // A guest has no credential that it could sign with.
@@ -88,14 +99,34 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
             access = tokens.access(token.secret()).orElseThrow(() -> RequestSettings.unauthorized(origin, connection));
             RequestSettings.checkOrigin(access, origin, connection);
         } catch (RestException refused) {
-            // The usual text links to a page about Redis tokens.
-            throw refused.line().equals(RestErrors.UNAUTHORIZED.line())
-                    ? new RestException(refused.status(), RestErrors.QUEUE_UNAUTHORIZED)
-                    : refused;
+            throw reworded(refused, RestErrors.QUEUE_UNAUTHORIZED);
         }
         if (!token.isMeant().test(access.definition())) {
             throw new RestException(HttpResponseStatus.UNAUTHORIZED, RestErrors.WRONG_USER_ID);
         }
+        return requireFinal(access);
+    }
+
+    private static Access open(Caller.Login login, ClientOrigin origin, RestConnection connection)
+            throws RestException {
+        Access access;
+        try {
+            access = login.access().orElseThrow(() -> RequestSettings.unauthorized(origin, connection));
+            RequestSettings.checkOrigin(access, origin, connection);
+        } catch (RestException refused) {
+            throw reworded(refused, RestErrors.WRONG_LOGIN);
+        }
+        return requireFinal(access);
+    }
+
+    /** The usual text for a wrong credential links to a page about Redis tokens. */
+    private static RestException reworded(RestException refused, String unauthorized) {
+        return refused.line().equals(RestErrors.UNAUTHORIZED.line())
+                ? new RestException(refused.status(), unauthorized)
+                : refused;
+    }
+
+    private static Access requireFinal(Access access) {
         if (access.isProvisional()) {
             throw new CommandException(RouterErrors.LOOKUP_PENDING);
         }
@@ -105,13 +136,7 @@ record ServiceHead(RestRequest request, int bodyBytesMax, int budgetKey) {
     private static RestRequest routed(
             HttpRequest request, Request head, Access access, ClientOrigin origin, RestService service) {
         return RestRequest.of(request, Optional.of(access), origin, null)
-                .routedTo(new Call(
-                        ROUTE,
-                        whole -> service.handler()
-                                .apply(
-                                        whole,
-                                        whole.principal(RequestSession.class).orElseThrow()),
-                        head));
+                .routedTo(new Call(ROUTE, new ServiceExchange.Bound(service), head));
     }
 
     private static ServiceHead anonymous(HttpRequest request, Request head, RestService service) {

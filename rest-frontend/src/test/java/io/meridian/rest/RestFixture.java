@@ -91,7 +91,7 @@ public final class RestFixture implements AutoCloseable {
                     nanoTime,
                     this::health,
                     routes,
-                    RestService.NONE,
+                    List.of(),
                     replies -> {
                         respAnswers.incrementAndGet();
                         return resp(replies);

@@ -561,7 +561,7 @@ class RestProtocolTest {
                             RestFixture.limits(1, 1),
                             (path, query, answer) -> answer.accept(new RestServer.HealthReport(true, "")),
                             Routes.NONE,
-                            RestService.NONE,
+                            List.of(),
                             replies -> new byte[0],
                             loops,
                             NioServerSocketChannel.class,

@@ -3,6 +3,7 @@ package io.meridian.router.service;
 
 import io.meridian.metadata.Database;
 import io.meridian.router.common.Access;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Who has sent a request to a service, according to the request's head. */
@@ -19,6 +20,13 @@ public sealed interface Caller {
             return "Token[hidden]";
         }
     }
+
+    /**
+     * A client with a user name and a password, which the service has checked.
+     *
+     * @param access empty if they are wrong
+     */
+    record Login(Optional<Access> access) implements Caller {}
 
     /**
      * A client without a token, whom the service admits to a database. Its commands do not count against that

@@ -2,8 +2,10 @@
 package io.meridian.router.service;
 
 import io.meridian.engine.Args;
+import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.ReplySink;
+import java.util.concurrent.CompletionStage;
 
 /** A client's session, lent to a service for one request. Safe for any thread. */
 public interface RequestSession {
@@ -17,10 +19,16 @@ public interface RequestSession {
     boolean isGuest();
 
     /**
-     * Runs an internal command, to which no ACL rule applies. A read is linearizable. Call it again only after the
-     * reply.
+     * Runs an internal command, to which no ACL rule applies. Call it again only after the reply.
      *
+     * @param level for a read
      * @param sink is always called, even if the client disconnects, and must not block
      */
-    void execute(Args line, ReplySink sink);
+    void execute(Args line, Consistency level, ReplySink sink);
+
+    /**
+     * Completes with true when the handler's response has been written to the socket, and with false as soon as that
+     * is impossible, usually because the client has disconnected. It completes on an event loop.
+     */
+    CompletionStage<Boolean> delivery();
 }

@@ -11,6 +11,7 @@ import io.meridian.engine.queue.model.QueueLimits;
 import io.meridian.engine.queue.model.SigningKeys;
 import io.meridian.http.HttpException;
 import io.meridian.http.Request;
+import io.meridian.metadata.Consistency;
 import io.meridian.queue.api.QueueCall;
 import io.meridian.queue.api.QueueEndpoint;
 import io.meridian.queue.common.QueuePolicy;
@@ -61,6 +62,7 @@ final class SessionCall implements QueueCall {
         // Charged on the event loop, before it can produce the next result.
         session.execute(
                 QueueCommands.lineOf(operation, policy.limits()),
+                Consistency.LINEARIZABLE,
                 reply -> answered.complete(isRead ? charged(reply) : reply));
         R result = QueueCommands.resultOf(operation, answered.join());
         hasWritten |= !isRead;

@@ -20,6 +20,8 @@ public final class RestErrors {
     public static final String WRONG_USER_ID = "WRONGPASS the token names another database than the one it opens: its"
             + " UserID must be the database_id of a managed database, or the name or queue.user-id of a configured one";
 
+    public static final String WRONG_LOGIN = "WRONGPASS invalid user name or password";
+
     public static final String NEEDS_SIGNATURE = "NOAUTH this database accepts only signed REST requests";
     public static final String NULL_ARGUMENT = "ERR null args are not supported";
     public static final String NOT_BASE64 =

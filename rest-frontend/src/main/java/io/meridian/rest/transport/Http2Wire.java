@@ -74,7 +74,8 @@ final class Http2Wire implements ResponseWire {
         ChannelFuture head = ctx.write(new DefaultHttp2HeadersFrame(headers, hasNoBody));
         ChannelFuture end = hasNoBody ? head : ctx.write(new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(body), true));
         last = end.addListener(written -> {
-            var _ = sent.trySuccess();
+            // A void promise would report a failure as an exception of the stream.
+            var _ = written.isSuccess() ? sent.trySuccess() : sent.cancel(false);
             streams.removeUnsent(size, written.isSuccess());
         });
     }

@@ -60,13 +60,13 @@ record Frontends(
                 address);
     }
 
-    RestServer restServer(InetSocketAddress address, Routes routes, RestService service) throws IOException {
+    RestServer restServer(InetSocketAddress address, Routes routes, List<RestService> services) throws IOException {
         return new RestServer(
                 router,
                 restLimits(),
                 this::answerHealth,
                 routes,
-                service,
+                services,
                 Frontends::respBytes,
                 shared.loops().group(),
                 shared.loops().channelType(),

@@ -70,12 +70,13 @@ public final class QueueParts implements AutoCloseable {
                         new QueueGateway.Backend(
                                 router, policies, userIds, this::refusalOf, heapBytes / RESULTS_HEAP_DIVISOR)))
                 : new RestService(
-                        QueueGateway::serves,
+                        (path, _) -> QueueGateway.serves(path),
                         _ -> {
                             throw disabled();
                         },
                         (_, _) -> CompletableFuture.failedFuture(disabled()),
-                        _ -> CompletableFuture.failedFuture(disabled()));
+                        _ -> CompletableFuture.failedFuture(disabled()),
+                        Optional.empty());
         router.quotas().limitQueues(database -> policies.of(database).limits());
         if (!settings.isEnabled()) {
             router.quotas().disableQueue();
@@ -92,10 +93,11 @@ public final class QueueParts implements AutoCloseable {
 
     private RestService serviceOf(QueueGateway gateway) {
         return new RestService(
-                QueueGateway::serves,
+                (path, _) -> QueueGateway.serves(path),
                 gateway::callerOf,
                 (request, session) -> responses.counted(() -> gateway.handle(request, session)),
-                QueueGateway::handleAnonymous);
+                QueueGateway::handleAnonymous,
+                Optional.empty());
     }
 
     private static HttpException disabled() {

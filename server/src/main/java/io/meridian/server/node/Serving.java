@@ -214,7 +214,7 @@ public final class Serving implements AutoCloseable {
             this.rest = opened(listening(
                     "listen.rest",
                     config.listen().rest(),
-                    at -> frontends.restServer(at, usage.restRoutes(), queue.restService())));
+                    at -> frontends.restServer(at, usage.restRoutes(), List.of(queue.restService()))));
             if (config.kafka().listen().isPresent()) {
                 KafkaServer port =
                         listening("listen.kafka", config.kafka().listen().get(), at -> kafka.listen(frontends, at));
