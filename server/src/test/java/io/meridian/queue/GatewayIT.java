@@ -155,7 +155,8 @@ final class GatewayIT {
             app.post(publishPath(), "x").ok();
             app.get(DLQ).fails(403, "QUEUE.INFO");
             assertThat(redis.run("ACL DELUSER app")).isEqualTo("1");
-            app.post(publishPath(), "x").fails(401, "WRONGPASS");
+            // That also closes the user's connection, and the client repeats only a GET on a new one.
+            app.get(DLQ).fails(401, "WRONGPASS");
         }
     }
 
