@@ -16,6 +16,7 @@ import io.meridian.engine.topic.admin.AdminOperations.DeleteTopic;
 import io.meridian.engine.topic.admin.AdminOperations.GrowTopic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.rest.AppendAll;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -62,6 +63,8 @@ public final class LostTopicOperations {
                 IntStream.range(0, append.batches().size())
                         .mapToObj(at -> new ReplayBatch(append.batches().get(at), Optional.of(at)))
                         .toList();
+            // As it is, so that it stays atomic and its receipt recognizes its retries.
+            case AppendAll _ -> List.of(lost);
             // The replay itself may have been lost.
             case ReplayBatch again -> List.of(new ReplayBatch(again.batch(), Optional.empty()));
             case EnsureTopic _, CreateTopic _, GrowTopic _, ConfigureTopic _ -> List.of(lost);
@@ -87,7 +90,7 @@ public final class LostTopicOperations {
     public static String nameOf(Args line) {
         return switch (operationIn(line)) {
             case UnreplayableChange(String operation) -> "TOPIC " + operation + " (cannot be replayed)";
-            case ReplayBatch _ -> "TOPIC Produce";
+            case ReplayBatch _, AppendAll _ -> "TOPIC Produce";
             default -> "TOPIC " + line.textAt(2);
         };
     }

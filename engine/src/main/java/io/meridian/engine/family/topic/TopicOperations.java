@@ -22,6 +22,9 @@ import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.group.GroupCleanup;
 import io.meridian.engine.topic.group.ReadGroups;
 import io.meridian.engine.topic.group.ReadOffsets;
+import io.meridian.engine.topic.rest.AppendAll;
+import io.meridian.engine.topic.rest.InstanceOperations;
+import io.meridian.engine.topic.rest.RestExpiry;
 import io.meridian.engine.topic.transaction.TransactionExtension;
 import io.meridian.engine.topic.transaction.TransactionOperations;
 import java.util.List;
@@ -29,8 +32,12 @@ import java.util.stream.Stream;
 
 /** The operations on topics that this version knows, and the features that build on topics. */
 public final class TopicOperations {
-    static final List<TopicExtension> EXTENSIONS =
-            List.of(TopicSettings.EXTENSION, new GroupCleanup(), new TransactionExtension(), new FeedRetention());
+    static final List<TopicExtension> EXTENSIONS = List.of(
+            TopicSettings.EXTENSION,
+            new GroupCleanup(),
+            new RestExpiry(),
+            new TransactionExtension(),
+            new FeedRetention());
 
     static final RecordTypes TYPES = new RecordTypes(
             "topic operation",
@@ -48,6 +55,10 @@ public final class TopicOperations {
                     // Consumer groups.
                     List.of(ReadOffsets.class, ReadGroups.class),
                     operationsIn(CoordinatorOperations.class),
+
+                    // The REST API.
+                    List.of(AppendAll.class),
+                    operationsIn(InstanceOperations.class),
 
                     // Producer ids and transactions.
                     operationsIn(TransactionOperations.class)));

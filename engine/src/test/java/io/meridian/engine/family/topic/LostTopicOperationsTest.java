@@ -15,6 +15,7 @@ import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.group.CoordinatorOperations.ClaimGroups;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.topic.rest.AppendAll;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,16 @@ class LostTopicOperationsTest {
         var _ = topics.run(append("y", 1, 1));
 
         assertThat(stored()).isEqualTo("xabcy");
+    }
+
+    @Test
+    void aProduceOverRestIsStoredOnceWithItsRetries() {
+        Append.Batch batch = new Append.Batch("clicks", 0, topics.batch("a").build(), false, topics.redis.nowMillis());
+        AppendAll produce = new AppendAll(new AppendAll.Id("node", 0, 1), List.of(batch));
+
+        var _ = replay(produce, produce);
+
+        assertThat(stored()).isEqualTo("a");
     }
 
     @Test
