@@ -54,7 +54,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.operation engine.family.queue
-            engine.topic.admin engine.topic.group engine.topic.transaction
+            engine.topic.admin engine.topic.group engine.topic.transaction engine.topic.rest
             engine.family.topic engine.family
 
             metadata
@@ -92,6 +92,7 @@ final class ArchitectureTest {
             kafka.api kafka.record kafka.admin kafka.cluster kafka.produce kafka.fetch
             kafka.maintenance kafka.session
             kafka.leader kafka.group.shard kafka.group kafka.transaction
+            kafka.instance kafka.rest
             kafka.sasl kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan

@@ -8,6 +8,7 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.group.shard.ShardRequest;
 import io.meridian.kafka.group.shard.Shards;
 import io.meridian.kafka.leader.LeaderServices;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,14 @@ final class ShardClient {
 
     private final LeaderServices leaders;
 
+    /** What the shard is told about the origin of a request. */
+    record Sender(int database, String clientId, InetAddress address, int version) {
+        static Sender of(GroupCaller caller) {
+            return new Sender(
+                    caller.session().access().databaseId(), caller.clientId(), caller.address(), caller.version());
+        }
+    }
+
     ShardClient(LeaderServices leaders) {
         this.leaders = leaders;
     }
@@ -37,11 +46,19 @@ final class ShardClient {
      * @throws ApiException if the request fails as a whole
      */
     <R extends ApiMessage> R call(GroupCaller caller, ApiMessage request, R response) {
-        ShardRequest.Response result = send(caller, request, Optional.empty());
+        ShardRequest.Response result = send(Sender.of(caller), request, Optional.empty());
         if (result.wantsTopicAccess() && request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
             sendTopicAccess(caller, heartbeat.groupId());
         }
         return ShardRequest.decode(response, result.body(), GroupApi.of(request).maxVersion());
+    }
+
+    /** The same without a session, and therefore without regular expressions. */
+    <R extends ApiMessage> R call(Sender sender, ApiMessage request, R response) {
+        return ShardRequest.decode(
+                response,
+                send(sender, request, Optional.empty()).body(),
+                GroupApi.of(request).maxVersion());
     }
 
     /** Lets the shard resolve a group's regular expressions with this member's rights. */
@@ -51,7 +68,7 @@ final class ShardClient {
                     .map(Topic::name)
                     .collect(Collectors.partitioningBy(caller.rights()::mayDescribe));
             var _ = send(
-                    caller,
+                    Sender.of(caller),
                     new ConsumerGroupHeartbeatRequestData().setGroupId(group),
                     Optional.of(new ShardRequest.TopicAccess(
                             topics.getOrDefault(true, List.of()), topics.getOrDefault(false, List.of()))));
@@ -60,23 +77,22 @@ final class ShardClient {
         }
     }
 
-    private ShardRequest.Response send(
-            GroupCaller caller, ApiMessage request, Optional<ShardRequest.TopicAccess> access) {
+    private ShardRequest.Response send(Sender sender, ApiMessage request, Optional<ShardRequest.TopicAccess> access) {
         GroupApi api = GroupApi.of(request);
         if (request.size(new ObjectSerializationCache(), (short) api.maxVersion()) > REQUEST_BYTES_MAX) {
             throw Errors.INVALID_REQUEST.exception("a request about groups may have " + REQUEST_BYTES_MAX + " bytes");
         }
         ShardRequest encoded = new ShardRequest(
                 request.apiKey(),
-                Math.min(caller.version(), api.maxVersion()),
+                Math.min(sender.version(), api.maxVersion()),
                 api.maxVersion(),
-                caller.clientId().substring(0, Math.min(caller.clientId().length(), CLIENT_ID_CHARS_MAX)),
-                Bytes.of(caller.address().getAddress()),
+                sender.clientId().substring(0, Math.min(sender.clientId().length(), CLIENT_ID_CHARS_MAX)),
+                Bytes.of(sender.address().getAddress()),
                 ShardRequest.encode(request, api.maxVersion()),
                 access);
         return ShardRequest.Response.CODEC.decode(leaders.call(new LeaderServices.Request(
                 Shards.SERVICE,
-                caller.session().access().databaseId(),
+                sender.database(),
                 ShardRequest.CODEC.encode(encoded),
                 api.isIdempotent(),
                 api.waitMillis())));

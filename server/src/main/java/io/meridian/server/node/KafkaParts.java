@@ -6,11 +6,14 @@ import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.group.GroupCoordinator;
 import io.meridian.kafka.group.shard.Shards;
+import io.meridian.kafka.instance.InstanceService;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.maintenance.Maintenance;
+import io.meridian.kafka.rest.RestGateway;
 import io.meridian.kafka.wire.KafkaLimits;
 import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.Topology;
+import io.meridian.rest.RestService;
 import io.meridian.router.Router;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
@@ -29,6 +32,9 @@ public final class KafkaParts implements AutoCloseable {
     /** Responses may use up to 1/N of the heap's size, and parsed requests as much again. */
     private static final long BUDGET_HEAP_DIVISOR = 16;
 
+    /** The same for the responses of the REST API that are being built, and for its consumer instances. */
+    private static final long REST_HEAP_DIVISOR = 32;
+
     private static final long LOGIN_MILLIS = 10_000;
 
     private final KafkaNode node;
@@ -37,9 +43,17 @@ public final class KafkaParts implements AutoCloseable {
     private final GroupCoordinator groups;
     private final List<KafkaApi> apis;
     private final Maintenance maintenance;
+    private final InstanceService instances;
+    private final RestGateway rest;
     private volatile Optional<KafkaServer> server = Optional.empty();
 
-    KafkaParts(NodeConfig config, Supplier<Topology> topology, Store store, Router router, LeaderServices leaders) {
+    KafkaParts(
+            NodeConfig config,
+            Supplier<Topology> topology,
+            Store store,
+            Router router,
+            LeaderServices leaders,
+            long heapBytes) {
         this.node = new KafkaNode(
                 router,
                 topology,
@@ -52,6 +66,9 @@ public final class KafkaParts implements AutoCloseable {
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
         this.groups = GroupCoordinator.of(leaders);
+        this.instances = new InstanceService(leaders, heapBytes / REST_HEAP_DIVISOR);
+        leaders.register(InstanceService.SERVICE, instances);
+        this.rest = new RestGateway(node, instances, heapBytes / REST_HEAP_DIVISOR);
         this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node, groups) : List.of();
         this.maintenance = new Maintenance(router, node.policies());
     }
@@ -81,6 +98,16 @@ public final class KafkaParts implements AutoCloseable {
         return started;
     }
 
+    /** Upstash's Kafka REST API, which needs no Kafka port. */
+    RestService restService() {
+        return new RestService(
+                RestGateway::serves,
+                rest::callerOf,
+                rest::handle,
+                RestGateway::handleAnonymous,
+                Optional.of(RestGateway.ERRORS));
+    }
+
     public KafkaNode node() {
         return node;
     }
@@ -92,6 +119,7 @@ public final class KafkaParts implements AutoCloseable {
     /** Starts no more requests, and ends those that wait for records or for a rebalance. */
     void stopReading() {
         server.ifPresent(KafkaServer::stopReading);
+        rest.endWaits();
         leaders.endWaits();
     }
 
@@ -104,6 +132,8 @@ public final class KafkaParts implements AutoCloseable {
     public void close() {
         maintenance.close();
         server.ifPresent(KafkaServer::close);
+        rest.endWaits();
+        instances.close();
         leaders.close();
         shards.close();
     }

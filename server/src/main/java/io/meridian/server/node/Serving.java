@@ -196,7 +196,7 @@ public final class Serving implements AutoCloseable {
             this.usage = opened(new UsageParts(config.billing(), shared.heapBytes(), store, router, catalog));
             this.queue = opened(new QueueParts(config, shared, metadata::topology, store, router, catalog));
             LeaderServices leaders = new LeaderServices(router, channels::to);
-            this.kafka = opened(new KafkaParts(config, metadata::topology, store, router, leaders));
+            this.kafka = opened(new KafkaParts(config, metadata::topology, store, router, leaders, shared.heapBytes()));
             leaderEndpoint.serve(leaders);
             every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
             this.mover = opened(new Mover(store, router, metadata.moves()));
@@ -214,7 +214,8 @@ public final class Serving implements AutoCloseable {
             this.rest = opened(listening(
                     "listen.rest",
                     config.listen().rest(),
-                    at -> frontends.restServer(at, usage.restRoutes(), List.of(queue.restService()))));
+                    at -> frontends.restServer(
+                            at, usage.restRoutes(), List.of(queue.restService(), kafka.restService()))));
             if (config.kafka().listen().isPresent()) {
                 KafkaServer port =
                         listening("listen.kafka", config.kafka().listen().get(), at -> kafka.listen(frontends, at));
