@@ -20,4 +20,11 @@ public record EntryContext(long index, long epochMillis, long seed) {
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);
     }
+
+    /** The inverse of {@link #mix}. The factors are the inverses of its own, modulo 2^64. */
+    public static long unmix(long z) {
+        z = (z ^ (z >>> 31) ^ (z >>> 62)) * 0x319642B2D24D8EC3L;
+        z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96DE1B173F119089L;
+        return z ^ (z >>> 30) ^ (z >>> 60);
+    }
 }

@@ -95,12 +95,14 @@ final class BatchScan {
         Bytes bytes = read(run.start().position(), new byte[length], length, run);
         Extent wrongRecords = null;
         Checkpoint at = run.start();
+        long firstHash = 0;
         for (int from = 0; from < length; ) {
             BatchHeader batch = parse(bytes.slice(from, length), run);
             if (batch.totalBytes() > length - from) {
                 break;
             }
             Checkpoint after = at.after(batch);
+            firstHash = from == 0 ? after.hash() : firstHash;
             if (wrongRecords == null
                     && !batch.matches(bytes.slice(from + BatchHeader.BYTES, from + batch.totalBytes()))) {
                 wrongRecords = new Extent(at, after);
@@ -110,6 +112,9 @@ final class BatchScan {
         }
         // This comes first: the bounds of a damaged batch are known only if all headers are intact.
         requireMatch(at, run);
+        if (run.start().position() == 0) {
+            file.firstHash(firstHash);
+        }
         if (wrongRecords != null) {
             throw new DamageException(wrongRecords, "the batch does not match its checksum");
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment;
 
+import io.meridian.engine.EntryContext;
+import io.meridian.engine.Xxh3;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 
@@ -27,6 +29,15 @@ record Checkpoint(long position, long endOffset, long maxTimestamp, long hash) {
                 batch.endOffset(),
                 Math.max(maxTimestamp, batch.maxTimestamp()),
                 Segment.chain(hash, batch));
+    }
+
+    /** The checkpoint before the batch that ends at this one. Its offset and timestamp are only upper bounds. */
+    Checkpoint before(BatchHeader batch) {
+        return new Checkpoint(
+                position - batch.totalBytes(),
+                batch.baseOffset(),
+                maxTimestamp,
+                EntryContext.unmix(hash ^ Xxh3.hash(batch.bytes())) - 1);
     }
 
     boolean matches(Checkpoint other) {

@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * <pre>
  * file       = format:u8 extent* hash:i64
- * extent     = database:varint id:i64 start:checkpoint end:checkpoint
+ * extent     = database:varint id:i64 firstHash:i64 start:checkpoint end:checkpoint
  * checkpoint = position:varint endOffset:i64 maxTimestamp:i64 hash:i64
  * </pre>
  */
@@ -26,12 +26,17 @@ final class ExtentList {
     static final String NAME = "extents";
 
     private static final String NEXT_NAME = NAME + ".tmp";
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
+
+    /** What the list has about one file; see {@link SegmentFile#firstHash}. */
+    record Entry(Extents extents, long firstHash) {
+        static final Entry NONE = new Entry(Extents.NONE, 0);
+    }
 
     private ExtentList() {}
 
     /** Throws CorruptBytesException if the file is damaged or has another format. */
-    static Map<SegmentName, Extents> read(SegmentDisk disk) throws IOException {
+    static Map<SegmentName, Entry> read(SegmentDisk disk) throws IOException {
         long size = disk.size(NAME);
         if (size <= Long.BYTES || size > Integer.MAX_VALUE / 2) {
             throw new CorruptBytesException("it has " + size + " bytes");
@@ -46,13 +51,16 @@ final class ExtentList {
         if (in.u8() != FORMAT) {
             throw new CorruptBytesException("it has an unknown format");
         }
-        Map<SegmentName, Extents> extents = new HashMap<>();
+        Map<SegmentName, Entry> entries = new HashMap<>();
         while (!in.isAtEnd()) {
             SegmentName name = new SegmentName((int) in.varint(), in.i64());
+            long firstHash = in.i64();
             Extent extent = new Extent(readCheckpoint(in), readCheckpoint(in));
-            extents.put(name, extents.getOrDefault(name, Extents.NONE).plus(extent));
+            entries.put(
+                    name,
+                    new Entry(entries.getOrDefault(name, Entry.NONE).extents.plus(extent), firstHash));
         }
-        return extents;
+        return entries;
     }
 
     /** Durably replaces the list. This also syncs the names of all files in the folder. */
@@ -63,6 +71,7 @@ final class ExtentList {
             for (Extent extent : file.synced().all()) {
                 out.varint(file.name().database());
                 out.i64(file.name().id());
+                out.i64(file.firstHash());
                 writeCheckpoint(out, extent.start());
                 writeCheckpoint(out, extent.end());
             }

@@ -52,6 +52,12 @@ record Extents(List<Extent> all) {
         return new Extents(result);
     }
 
+    boolean covers(Extent range) {
+        return all.stream()
+                .anyMatch(extent ->
+                        !range.start().isBefore(extent.start()) && !extent.end().isBefore(range.end()));
+    }
+
     /** The ranges before a checkpoint that this set lacks. */
     List<Extent> gapsBefore(Checkpoint end) {
         Extents gaps = end.position() == 0 ? NONE : NONE.plus(new Extent(Checkpoint.START, end));

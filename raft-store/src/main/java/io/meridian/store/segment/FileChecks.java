@@ -28,7 +28,7 @@ record FileChecks(SegmentFiles files) {
                 }
             }
         } catch (DamageException damage) {
-            files.reportDamage(file, damage);
+            files.locateDamage(file, damage);
         } finally {
             file.release();
         }
@@ -83,7 +83,7 @@ record FileChecks(SegmentFiles files) {
             pace.passed(scan.load(run).length());
             return run.end().position();
         } catch (DamageException damage) {
-            files.reportDamage(file, damage);
+            files.locateDamage(file, damage);
             return from;
         }
     }

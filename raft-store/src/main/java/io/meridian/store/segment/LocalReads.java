@@ -32,7 +32,7 @@ final class LocalReads {
                     return read(file, length, query);
                 } catch (DamageException damage) {
                     // The batches before the damage may still answer the query.
-                    files.reportDamage(file, damage);
+                    files.locateDamage(file, damage);
                 }
             }
         } finally {

@@ -20,6 +20,7 @@ final class SegmentFile {
     private Extents synced;
     private Extents syncing = Extents.NONE;
     private long size;
+    private long firstHash;
     private boolean isDirty;
     private boolean hasUncheckedBytes;
     private int users;
@@ -47,6 +48,15 @@ final class SegmentFile {
 
     synchronized long size() {
         return size;
+    }
+
+    /** The hash after the file's first batch; 0 if that has never been valid here. */
+    synchronized long firstHash() {
+        return firstHash;
+    }
+
+    synchronized void firstHash(long hash) {
+        firstHash = hash;
     }
 
     synchronized Extents valid() {

@@ -39,19 +39,22 @@ final class SegmentFiles {
     /** Finds the existing files, without reading them. */
     void open() throws IOException {
         List<String> names = disk.names();
-        Map<SegmentName, Extents> listed = names.contains(ExtentList.NAME) ? readList() : Map.of();
+        Map<SegmentName, ExtentList.Entry> listed = names.contains(ExtentList.NAME) ? readList() : Map.of();
         for (String fileName : names) {
             SegmentName name = SegmentName.parse(fileName).orElse(null);
             if (name != null) {
                 long size = disk.size(fileName);
-                List<Extent> complete = listed.getOrDefault(name, Extents.NONE).all().stream()
+                ExtentList.Entry entry = listed.getOrDefault(name, ExtentList.Entry.NONE);
+                List<Extent> complete = entry.extents().all().stream()
                         .filter(extent -> extent.end().position() <= size)
                         .toList();
-                files.put(name, new SegmentFile(name, size, new Extents(complete), nodeCheckpoints));
+                SegmentFile file = new SegmentFile(name, size, new Extents(complete), nodeCheckpoints);
+                file.firstHash(entry.firstHash());
+                files.put(name, file);
             }
         }
-        isListStale =
-                listed.entrySet().stream().anyMatch(entry -> !entry.getValue().equals(validOf(entry.getKey())));
+        isListStale = listed.entrySet().stream()
+                .anyMatch(entry -> !entry.getValue().extents().equals(validOf(entry.getKey())));
         try {
             // The replay may bring such a file to its listed size again, without the listed content.
             saveListIfStale();
@@ -60,7 +63,7 @@ final class SegmentFiles {
         }
     }
 
-    private Map<SegmentName, Extents> readList() throws IOException {
+    private Map<SegmentName, ExtentList.Entry> readList() throws IOException {
         try {
             return ExtentList.read(disk);
         } catch (CorruptBytesException | UnreadableException unusable) {
@@ -132,6 +135,16 @@ final class SegmentFiles {
 
     long damagedRanges() {
         return damagedRanges.get();
+    }
+
+    /** Makes as little as possible of a range missing, in which a scan of valid batches has found damage. */
+    void locateDamage(SegmentFile file, DamageException damage) throws IOException {
+        // Concurrent readers wait for one search, and then scan again.
+        synchronized (file.checkLock()) {
+            if (file.valid().covers(damage.extent())) {
+                reportDamage(file, damage.narrowedTo(new DamageLocator(disk, file, damage.extent()).locate()));
+            }
+        }
     }
 
     void reportDamage(SegmentFile file, DamageException damage) {

@@ -125,6 +125,9 @@ public final class SegmentWriter {
             position = put(file, position, pending, append.records());
         }
         files.disk().write(file.fileName(), position, pending.flip());
+        if (starts.getFirst().position() == 0) {
+            file.firstHash(Checkpoint.START.after(appends.getFirst().header()).hash());
+        }
         file.appended(new Extent(
                 starts.getFirst(), starts.getLast().after(appends.getLast().header())));
         file.index(starts);
