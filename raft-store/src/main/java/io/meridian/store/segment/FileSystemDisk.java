@@ -21,6 +21,9 @@ final class FileSystemDisk implements SegmentDisk {
     /** The JDK passes each read through a direct buffer of its size, which the thread then keeps. */
     private static final int READ_BYTES_MAX = 256 << 10;
 
+    /** Concurrent syncs share the file system's journal commits, and the round trips of a network volume. */
+    private static final int CONCURRENT_SYNCS = 16;
+
     private final Path folder;
     private final OpenFiles openFiles;
     private volatile boolean isFolderSynced;
@@ -96,6 +99,11 @@ final class FileSystemDisk implements SegmentDisk {
                 throw new SyncFailedException(failed.toString());
             }
         });
+    }
+
+    @Override
+    public int concurrentSyncs() {
+        return CONCURRENT_SYNCS;
     }
 
     private void use(String name, boolean mayCreate, Operation operation) throws IOException {

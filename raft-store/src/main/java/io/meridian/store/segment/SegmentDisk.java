@@ -35,6 +35,11 @@ public interface SegmentDisk {
     /** Throws SyncFailedException if earlier writes may be lost, which a later sync would not report again. */
     void sync(String name) throws IOException;
 
+    /** How many files are worth syncing at once. */
+    default int concurrentSyncs() {
+        return 1;
+    }
+
     /** Renames atomically, replacing any file with the new name. */
     void rename(String from, String to) throws IOException;
 

@@ -131,6 +131,10 @@ final class SegmentFile {
         hasUncheckedBytes = false;
     }
 
+    synchronized boolean isDirty() {
+        return isDirty;
+    }
+
     /** Starts a sync of what has been appended; returns false if there is nothing. One sync at a time. */
     synchronized boolean beginSync() {
         boolean wasDirty = isDirty;

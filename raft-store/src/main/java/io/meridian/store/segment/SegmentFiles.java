@@ -178,7 +178,9 @@ final class SegmentFiles {
 
     /** Makes everything durable that was appended before this call. */
     synchronized void sync() throws IOException {
-        for (SegmentFile file : files.values()) {
+        List<SegmentFile> dirty =
+                files.values().stream().filter(SegmentFile::isDirty).toList();
+        ConcurrentSyncs.forEach(dirty, disk.concurrentSyncs(), file -> {
             if (file.acquire()) {
                 try {
                     syncAppends(file);
@@ -186,7 +188,7 @@ final class SegmentFiles {
                     file.release();
                 }
             }
-        }
+        });
         saveListIfStale();
         if (syncFailure != null) {
             throw new SyncFailedException(syncFailure);

@@ -13,20 +13,28 @@ import io.meridian.engine.segment.SegmentReader.Range;
 import io.meridian.engine.testing.Suite;
 import io.meridian.store.time.NodeClock;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A folder of segments on the real file system. {@code -Dseed=123} repeats a run. */
 final class SegmentFolderTest {
@@ -218,6 +226,89 @@ final class SegmentFolderTest {
 
         assertThatThrownBy(() -> readFrom(2)).isInstanceOf(MissingSegmentException.class);
         assertThat(folder.stats().damagedRanges()).isOne();
+    }
+
+    /** Expects that exactly the batches from one up to but excluding another are missing, also after a restart. */
+    private void assertLacksOnly(int from, int until) throws IOException {
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i < truth.appends.size(); i++) {
+                Range one = new Range(2L * i, Long.MAX_VALUE, 1, true);
+                if (i >= from && i < until) {
+                    assertThatThrownBy(() -> node.read(truth.location(), one))
+                            .isInstanceOf(MissingSegmentException.class);
+                } else {
+                    assertThat(node.read(truth.location(), one)).isEqualTo(truth.expected(one));
+                }
+            }
+            restart();
+        }
+        folder.repair(DATABASE, truth.segment, truth::bytes);
+        assertThat(readFrom(0)).isEqualTo(truth.expected(ALL));
+    }
+
+    /** The bytes are in the offset, the length, the leader epoch, the magic number and the producer id. */
+    @ParameterizedTest(name = "byte {1} of batch {0}")
+    @CsvSource({"3, 7", "3, 11", "3, 15", "3, 16", "3, 44", "0, 7", "1, 15", "5, 8", "6, 7", "6, 15"})
+    void aDamagedHeaderCostsOnlyItsBatch(int batch, int position) throws IOException {
+        apply(7, 100);
+        folder.sync();
+        restart();
+
+        flipBit(truth.appends.get(batch).before().length() + position);
+
+        assertLacksOnly(batch, batch + 1);
+    }
+
+    @Test
+    void aZeroedSectorCostsOnlyTheBatchesInIt() throws IOException {
+        apply(30, 1_000);
+        folder.sync();
+        restart();
+        byte[] bytes = Files.readAllBytes(file());
+        Arrays.fill(bytes, 8_192, 12_288, (byte) 0);
+        Files.write(file(), bytes);
+
+        int batchBytes = bytes.length / 30;
+        assertLacksOnly(8_192 / batchBytes, 12_288 / batchBytes + 1);
+    }
+
+    @Test
+    void theIntactBatchesOfAnotherSegmentAreNotServed() throws IOException {
+        apply(7, 100);
+        folder.sync();
+        restart();
+        TestSegment other = new TestSegment(2);
+        IntStream.range(0, 3).forEach(_ -> other.append(random, 100));
+        byte[] bytes = Files.readAllBytes(file());
+        other.bytes(0, 400).copyTo(bytes, 0);
+        Files.write(file(), bytes);
+
+        assertLacksOnly(0, 3);
+    }
+
+    @Test
+    void filesAreSyncedConcurrently() throws Exception {
+        SegmentDisk real = new FileSystemDisk(directory, new OpenFiles(0));
+        CountDownLatch together = new CountDownLatch(4);
+        InvocationHandler waiting = (_, method, arguments) -> {
+            if (method.getName().equals("sync")) {
+                together.countDown();
+                assertThat(together.await(10, TimeUnit.SECONDS)).isTrue();
+            }
+            return method.invoke(real, arguments);
+        };
+        SegmentDisk disk = (SegmentDisk)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SegmentDisk.class}, waiting);
+        SegmentFolder many =
+                new SegmentFolder(disk, owner, new AtomicLong(), new NodeClock(nanos::get, InstantSource.system()));
+        for (long id = 1; id <= 20; id++) {
+            many.writer().write(List.of(new TestSegment(id).append(random, 10)));
+        }
+
+        many.sync();
+
+        assertThat(ExtentList.read(real)).hasSize(20);
+        many.close();
     }
 
     @Test
