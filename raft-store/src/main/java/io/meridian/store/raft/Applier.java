@@ -202,7 +202,9 @@ public final class Applier extends StateMachineAdapter {
             try {
                 effects = apply(entries.getIndex(), entries.getData(), proposal);
             } catch (Throwable broken) { // Whatever was thrown, the entry must not count as applied.
-                if (!(broken instanceof WakeException && recover(entries.getIndex()))) {
+                // A pause ends the retries of a segment write. It drops the state, so the entry is applied again.
+                boolean isDeferred = broken instanceof IOException && state.isPaused();
+                if (!isDeferred && !(broken instanceof WakeException && recover(entries.getIndex()))) {
                     String what = broken instanceof NewerVersionException || broken instanceof WakeException
                             ? broken.getMessage()
                             : broken.toString();
