@@ -23,6 +23,9 @@ public record SnapshotCadence(long logBytesMin, long logBytesMax, int logPercent
     /** Less log is not worth a snapshot on any disk: one log segment is this large. */
     private static final long SHORT_LOG_BYTES = 16 << 20;
 
+    /** Records of topics replay at the speed of the disk, so this many times more of them may wait for a snapshot. */
+    private static final int RECORD_TIMES = 8;
+
     public SnapshotCadence {
         if (logBytesMin < 1 || logBytesMax < logBytesMin || logPercent < 0 || intervalMillis < 1) {
             throw new IllegalArgumentException("out of range or inconsistent: " + logBytesMin + " to " + logBytesMax
@@ -35,7 +38,16 @@ public record SnapshotCadence(long logBytesMin, long logBytesMax, int logPercent
         return Math.clamp(snapshotBytes / 100 * logPercent, logBytesMin, logBytesMax);
     }
 
-    /** The same threshold when disk space is short: the absolute minimum is lower, but the ratio to the state stays. */
+    /**
+     * How much of {@link #logBytes} this many bytes of records count for. They count for less only where the size of
+     * the state sets the threshold, or a busy topic would have a large keyspace written constantly.
+     */
+    public long weightOfRecords(long recordBytes, long snapshotBytes) {
+        long threshold = Math.clamp(snapshotBytes / 100 * logPercent * RECORD_TIMES, logBytesMin, logBytesMax);
+        return (long) (recordBytes * ((double) logBytes(snapshotBytes) / threshold));
+    }
+
+    /** Like {@link #logBytes} when disk space is short: the minimum is lower, but the ratio to the state stays. */
     public long shortLogBytes(long snapshotBytes) {
         return Math.clamp(snapshotBytes / 100 * logPercent, Math.min(SHORT_LOG_BYTES, logBytesMin), logBytesMax);
     }

@@ -20,6 +20,7 @@ import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.notify.Effects;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.common.Callbacks;
 import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.memory.MemoryPauses;
@@ -270,10 +271,13 @@ public final class Applier extends StateMachineAdapter {
         Bytes entry = Bytes.of(data.array(), data.arrayOffset() + data.position(), data.remaining());
         long startedNanos = THREADS.getCurrentThreadCpuTime();
         Effects.Taken effects;
+        long recordBytes;
         segments.beginEntry();
         try {
             effects = state.apply(index, entry, proposal == null ? List.of() : proposal.batches);
-            segments.write(state.takeAppends());
+            List<SegmentAppend> appends = state.takeAppends();
+            recordBytes = SegmentWriter.bytesOf(appends);
+            segments.write(appends);
         } finally {
             segments.endEntry();
         }
@@ -281,6 +285,7 @@ public final class Applier extends StateMachineAdapter {
         counters.entryBytes.add(entry.length());
         sinceSnapshot.add(
                 entry.length(),
+                Math.min(recordBytes, entry.length()),
                 THREADS.getCurrentThreadCpuTime() - startedNanos,
                 state.memory().pinnedBytes());
         return effects;

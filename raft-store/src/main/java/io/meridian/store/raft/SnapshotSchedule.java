@@ -238,7 +238,16 @@ public final class SnapshotSchedule {
     }
 
     private boolean isDue() {
-        return isWorthwhile(applier.sinceSnapshot().bytes(), sinceMillis()) || wouldFreeSpace();
+        return isWorthwhile(weightedBytes(), sinceMillis()) || wouldFreeSpace();
+    }
+
+    /** The log since the last snapshot. While the disk has space, records of topics may count for less. */
+    private long weightedBytes() {
+        LogSinceSnapshot since = applier.sinceSnapshot();
+        long recordBytes = disk.isShort() ? 0 : since.recordBytes();
+        return since.bytes()
+                - recordBytes
+                + cadence.weightOfRecords(recordBytes, files.newest().fileBytes());
     }
 
     private boolean isWorthwhile(long bytes, long sinceMillis) {
@@ -282,7 +291,7 @@ public final class SnapshotSchedule {
     private boolean mayKeepMore() {
         LogSinceSnapshot since = applier.sinceSnapshot();
         return !disk.isShort()
-                && Math.max(since.bytes(), since.replayCostBytes())
+                && Math.max(weightedBytes(), since.replayCostBytes())
                         < cadence.neededLogBytes(files.newest().fileBytes())
                 && disk.hadSpaceFor(2 * files.newest().fileBytes());
     }

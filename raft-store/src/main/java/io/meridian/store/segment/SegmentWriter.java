@@ -80,6 +80,14 @@ public final class SegmentWriter {
         }
     }
 
+    public static long bytesOf(List<SegmentAppend> appends) {
+        long bytes = 0;
+        for (SegmentAppend append : appends) {
+            bytes += append.header().totalBytes();
+        }
+        return bytes;
+    }
+
     private void writeWithRetries(SegmentFile file, List<SegmentAppend> appends) throws IOException {
         IOException failure = tryWrite(file, appends);
         if (failure == null) {

@@ -15,25 +15,33 @@ public final class LogSinceSnapshot {
     private static final int BYTES_PER_MICRO = 8;
 
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong recordBytes = new AtomicLong();
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicLong peakBytes = new AtomicLong();
 
     /** The counts at the time a snapshot started. */
-    public record Counted(long bytes, long nanos, long peakBytes) {}
+    public record Counted(long bytes, long recordBytes, long nanos, long peakBytes) {}
 
     /**
      * Counts an entry by its size and the CPU time that applying it took.
      *
+     * @param entryRecordBytes how much of the entry is records of topics
      * @param memoryBytes the state's size after the entry
      */
-    public void add(long entryBytes, long entryNanos, long memoryBytes) {
+    public void add(long entryBytes, long entryRecordBytes, long entryNanos, long memoryBytes) {
         peakBytes.accumulateAndGet(memoryBytes, Math::max);
         bytes.addAndGet(entryBytes);
+        recordBytes.addAndGet(entryRecordBytes);
         nanos.addAndGet(entryNanos);
     }
 
     public long bytes() {
         return bytes.get();
+    }
+
+    /** The part of {@link #bytes} that is records of topics, which no snapshot contains. */
+    public long recordBytes() {
+        return recordBytes.get();
     }
 
     /** The replay time of these entries, expressed as an equivalent number of log bytes. */
@@ -48,11 +56,12 @@ public final class LogSinceSnapshot {
 
     /** Restarts counting from a state of the given size, and returns the previous counts. */
     public Counted reset(long memoryBytes) {
-        return new Counted(bytes.getAndSet(0), nanos.getAndSet(0), peakBytes.getAndSet(memoryBytes));
+        return new Counted(
+                bytes.getAndSet(0), recordBytes.getAndSet(0), nanos.getAndSet(0), peakBytes.getAndSet(memoryBytes));
     }
 
     /** Adds back the counts of a failed snapshot. */
     public void restore(Counted before) {
-        add(before.bytes, before.nanos, before.peakBytes);
+        add(before.bytes, before.recordBytes, before.nanos, before.peakBytes);
     }
 }

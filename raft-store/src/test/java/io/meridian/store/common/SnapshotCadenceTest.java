@@ -39,6 +39,13 @@ final class SnapshotCadenceTest {
     }
 
     @Test
+    void recordsCountForLessOnlyBetweenTheMinimumAndTheMaximum() {
+        assertThat(cadence.weightOfRecords(256 * MIB, MIB)).isEqualTo(cadence.logBytes(MIB));
+        assertThat(cadence.weightOfRecords(4_000 * MIB, 1_000 * MIB)).isEqualTo(cadence.logBytes(1_000 * MIB));
+        assertThat(cadence.weightOfRecords(16_384 * MIB, 100_000 * MIB)).isEqualTo(cadence.logBytesMax());
+    }
+
+    @Test
     void theLogThresholdHasAMinimumAndAMaximum() {
         assertThat(cadence.logBytes(0)).isEqualTo(256 * MIB);
         assertThat(cadence.logBytes(512 * MIB)).isEqualTo(256 * MIB);
