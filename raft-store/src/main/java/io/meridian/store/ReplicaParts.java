@@ -238,6 +238,7 @@ final class ReplicaParts {
 
     /** Call it after Raft has stopped. */
     void closeSegments() {
+        raft.guard().close();
         context.repair().close(desiredMembers().group(), repair);
         context.segments().close(desiredMembers().group(), segments);
     }
@@ -300,6 +301,7 @@ final class ReplicaParts {
         sleep.tick();
         sleeperExpiry.tick();
         repair.tick();
+        raft.guard().releaseApplied();
         if (snapshots.needsEntry()) {
             freshnessAnswers.unstall();
         }

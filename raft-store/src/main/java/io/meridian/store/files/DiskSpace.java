@@ -32,6 +32,7 @@ public final class DiskSpace {
     private final FileStore disk;
     private final long freeBytesMin;
     private final AtomicLong snapshotBytes = new AtomicLong();
+    private final AtomicLong reservedBytes = new AtomicLong();
     private final AtomicInteger stalledReplicas = new AtomicInteger();
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile boolean isFull;
@@ -57,6 +58,11 @@ public final class DiskSpace {
     /** Adds to the bytes used by snapshots in progress; negative once they have replaced older ones. */
     public void saving(long bytes) {
         snapshotBytes.addAndGet(bytes);
+    }
+
+    /** Adds to the space that accepted entries will take when they are applied. No further entry may use it. */
+    public void reserve(long bytes) {
+        reservedBytes.addAndGet(bytes);
     }
 
     /** Whether a snapshot is being saved, so that much of its space will soon be free again. */
@@ -142,11 +148,11 @@ public final class DiskSpace {
     /** Like {@link #hasSpaceForEntries}, but as of the last refresh. */
     public boolean hadSpaceForEntries(long bytes, boolean isVoter) {
         // 64 MiB by default: 32 MiB of entries may be on their way to the disk, and the rest is a margin.
-        return isVoter ? freeBytes - bytes >= freeBytesMin / 4 : hadSpaceAsLearner(bytes);
+        return isVoter ? freeBytes - reservedBytes.get() - bytes >= freeBytesMin / 4 : hadSpaceAsLearner(bytes);
     }
 
     private boolean hadSpaceAsLearner(long bytes) {
-        return freeBytes - bytes >= 2 * freeBytesMin;
+        return freeBytes - reservedBytes.get() - bytes >= 2 * freeBytesMin;
     }
 
     /**

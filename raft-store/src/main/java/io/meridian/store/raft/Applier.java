@@ -138,6 +138,11 @@ public final class Applier extends StateMachineAdapter {
         return sinceSnapshot;
     }
 
+    /** Whether the group's entries have had records of topics since the replica started. */
+    boolean writesSegments() {
+        return segments.isUsed();
+    }
+
     /** The bytes of log between the most recently started snapshot and the one before it. */
     long bytesInSnapshot() {
         return bytesInSnapshot;

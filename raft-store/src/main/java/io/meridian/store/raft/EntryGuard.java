@@ -3,6 +3,7 @@ package io.meridian.store.raft;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.meridian.store.disk.SegmentReserve;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.state.AppliedState;
@@ -21,6 +22,7 @@ public final class EntryGuard {
     private final ReplicaFolder folder;
     private final DiskSpace disk;
 
+    private final SegmentReserve reserve;
     private final Applier applier;
     private final AppliedState state;
     private final Freshness freshness;
@@ -43,6 +45,7 @@ public final class EntryGuard {
         this.raft = raft;
         this.folder = folder;
         this.disk = disk;
+        this.reserve = new SegmentReserve(disk);
 
         this.applier = applier;
         this.state = state;
@@ -75,7 +78,10 @@ public final class EntryGuard {
             // Addressed to another directory id, perhaps by a leader of an earlier epoch. Raft rejects them.
             return null;
         }
-        long bytes = entries.getData().size();
+        // Entries are not decoded here, so in a group with topics all of their bytes count as records.
+        long segmentBytes = applier.writesSegments() ? entries.getData().size() : 0;
+        long bytes = entries.getData().size() + segmentBytes;
+        releaseApplied();
         try {
             if (!disk.hasSpaceForEntries(bytes, raft.configuration().shouldVote())
                     && raft.mayReach(entries.getPrevLogIndex())
@@ -89,9 +95,25 @@ public final class EntryGuard {
         } catch (IOException failed) {
             return failed.toString();
         }
-        return entries.getEntriesCount() == 0 || continuesWhatIsApplied(entries)
-                ? null
-                : "they contradict what is applied here";
+        if (entries.getEntriesCount() > 0 && !continuesWhatIsApplied(entries)) {
+            return "they contradict what is applied here";
+        }
+        if (segmentBytes > 0) {
+            reserve.add(entries.getPrevLogIndex(), entries.getEntriesCount(), segmentBytes);
+        }
+        return null;
+    }
+
+    /** Releases the disk space that was reserved for the segments of entries that have been applied since. */
+    public void releaseApplied() {
+        if (applier.writesSegments()) {
+            reserve.releaseUpTo(state.appliedIndex());
+        }
+    }
+
+    /** Releases all reserved disk space. */
+    public void close() {
+        reserve.close();
     }
 
     /**

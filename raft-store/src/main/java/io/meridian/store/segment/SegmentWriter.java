@@ -33,6 +33,9 @@ public final class SegmentWriter {
     /** Odd from the start of an entry until its batches are written. */
     private volatile long phase;
 
+    private volatile boolean isUsed;
+    private volatile @Nullable IOException retriedFailure;
+
     // Allocated at the first write, because most groups have no topics.
     private @Nullable ByteBuffer buffer;
 
@@ -64,6 +67,7 @@ public final class SegmentWriter {
         if (appends.isEmpty()) {
             return;
         }
+        isUsed = true;
         Map<SegmentName, List<SegmentAppend>> byFile = new LinkedHashMap<>();
         for (SegmentAppend append : appends) {
             SegmentName name =
@@ -179,6 +183,16 @@ public final class SegmentWriter {
         } finally {
             waiters.decrementAndGet();
         }
+    }
+
+    /** Whether any entry has had batches since the replica started. Any thread. */
+    public boolean isUsed() {
+        return isUsed;
+    }
+
+    /** The failure of the write that is being retried, if there is one. Any thread. */
+    Optional<IOException> retriedFailure() {
+        return Optional.ofNullable(retriedFailure);
     }
 
     /** The age of the write in progress; 0 if there is none. Any thread. */
