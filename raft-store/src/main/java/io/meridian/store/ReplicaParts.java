@@ -44,6 +44,7 @@ import io.meridian.store.read.ReadQuorum;
 import io.meridian.store.segment.SegmentFolder;
 import io.meridian.store.segment.repair.ReplicaRepair;
 import io.meridian.store.segment.repair.SegmentScrub;
+import io.meridian.store.sleep.DiskStall;
 import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileClient;
@@ -118,8 +119,9 @@ final class ReplicaParts {
         this.sleep =
                 new ReplicaSleep(group, folder, state, scheduler, new SleepFileClient(context, this::desiredMembers));
         this.freshness = new Freshness(effectListeners::startDelivering, nodeClock);
+        DiskStall segmentStall = new DiskStall(group, context.disk(), nodeClock);
         ReplicaSegments owner =
-                new ReplicaSegments(state, freshness, sleep, context.disk(), this::isOnDisk, this::stop);
+                new ReplicaSegments(state, freshness, sleep, segmentStall, context.disk(), this::isOnDisk, this::stop);
         this.segments = context.segments().newFolder(folder.segments(), owner);
         this.repair = context.repair()
                 .newRepair(
@@ -221,6 +223,7 @@ final class ReplicaParts {
                 context, folder, sleep.folder(), snapshots, () -> raft.isStarted() ? state.appliedIndex() : 0);
         applier.recoverWith(new SnapshotRecovery(context, folder, raft, state, sleep, snapshots, this::resign));
         sleep.resignWith(this::stepDown);
+        segmentStall.resignWith(this::stepDown);
     }
 
     /** Call it before Raft starts. */

@@ -4,6 +4,7 @@ package io.meridian.store;
 import io.meridian.store.files.DiskSpace;
 import io.meridian.store.raft.Freshness;
 import io.meridian.store.segment.SegmentOwner;
+import io.meridian.store.sleep.DiskStall;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.state.AppliedState;
 import java.io.IOException;
@@ -18,6 +19,7 @@ record ReplicaSegments(
         AppliedState state,
         Freshness freshness,
         ReplicaSleep sleep,
+        DiskStall stall,
         DiskSpace disk,
         LongPredicate logHas,
         Consumer<String> stopApplier)
@@ -57,14 +59,14 @@ record ReplicaSegments(
 
     @Override
     public boolean awaitRetry(IOException failure) {
-        sleep.stall().record(String.valueOf(failure.getMessage()));
+        stall.record(String.valueOf(failure.getMessage()));
         LockSupport.parkNanos(RETRY_NANOS);
         return !sleep.isStopped() && !Thread.currentThread().isInterrupted();
     }
 
     @Override
     public void retriesEnded(boolean isWritten) {
-        sleep.stall().end(isWritten);
+        stall.end(isWritten);
     }
 
     @Override

@@ -121,6 +121,15 @@ public final class NodeSegments implements SegmentReader {
         return read.from(remote);
     }
 
+    /** Why a replica has stopped applying its log until it can write a segment; empty if none has. Never blocks. */
+    public Optional<String> stallReason() {
+        return folders.entrySet().stream()
+                .flatMap(folder -> folder.getValue().writer().retriedFailure().stream()
+                        .map(failure -> "the replica of group " + folder.getKey() + " has stopped applying its log: "
+                                + failure.getMessage()))
+                .findFirst();
+    }
+
     /** The sum of {@link SegmentFolder#stats} over all replicas. */
     public SegmentStats stats() {
         return folders.values().stream().map(SegmentFolder::stats).reduce(SegmentStats.NONE, SegmentStats::plus);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -97,9 +98,11 @@ public final class SegmentWriter {
         if (failure == null) {
             return;
         }
+        retriedFailure = failure;
         while (failure != null && owner.awaitRetry(failure)) {
             failure = tryWrite(file, appends);
         }
+        retriedFailure = null;
         owner.retriesEnded(failure == null);
         if (failure != null) {
             throw failure;

@@ -35,13 +35,14 @@ public final class DiskStall {
     private long resignedNanos;
     private long pauseNanos;
 
-    DiskStall(String group, DiskSpace disk, NodeClock clock) {
+    public DiskStall(String group, DiskSpace disk, NodeClock clock) {
         this.group = group;
         this.disk = disk;
         this.clock = clock;
     }
 
-    void resignWith(BooleanSupplier action) {
+    /** Sets how the leadership is given up. The action returns whether the replica led. */
+    public void resignWith(BooleanSupplier action) {
         resign = action;
     }
 

@@ -145,7 +145,7 @@ public final class ReplicaSleep implements Residency.Host {
         stall.resignWith(action);
     }
 
-    public DiskStall stall() {
+    DiskStall stall() {
         return stall;
     }
 

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store;
+
+import static io.meridian.store.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Args;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.store.common.Membership;
+import io.meridian.store.common.SnapshotCadence;
+import io.meridian.store.files.SmallDisk;
+import io.meridian.store.raft.EntryGuard;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas whose segments cannot be written, or compete with the log and the snapshots for the disk. */
+@Tag("long")
+final class SegmentPressureTest {
+    private static final String LARGE = "large";
+    private static final int VALUE_BYTES = 256 << 10;
+
+    private final Random random = new Random(1);
+
+    @TempDir
+    Path directory;
+
+    private Bytes randomValue() {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        return Bytes.of(value);
+    }
+
+    private void produceLarge(TopicCluster cluster) {
+        Bytes batch = new BatchBuilder(System.currentTimeMillis())
+                .add(null, randomValue(), List.of())
+                .build();
+        Append append = new Append(List.of(new Append.Batch(LARGE, 0, batch, true, 1)));
+        assertThat(cluster.run(append).getFirst().refusal()).isEmpty();
+    }
+
+    /** Makes a node's segment writes fail until the returned file is deleted. */
+    private static Path block(TopicCluster cluster, String node) throws IOException {
+        return Files.createFile(cluster.nodes.groupDirectoryOf(node).resolve("topics"));
+    }
+
+    private static void awaitStall(Store store) {
+        eventually("the replica waits", () -> store.context().disk().isFull());
+    }
+
+    @Test
+    void aStallIsNotBlamedOnSleep() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("far"))) {
+            Store store = cluster.store("far");
+            Path obstacle = block(cluster, "far");
+            cluster.produce("v", 0, 1);
+            awaitStall(store);
+
+            assertThat(store.sleep().stallReason()).isEmpty();
+            assertThat(store.segments().stallReason().orElseThrow()).contains(StoreCluster.GROUP, "cannot be written");
+
+            Files.delete(obstacle);
+            eventually("the stall ends", () -> store.segments().stallReason().isEmpty());
+        }
+    }
+
+    @Test
+    void aLearnerThatIsPausedDuringAStallResumesAndWritesTheRecords() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of("far"))) {
+            Store store = cluster.store("far");
+            Replica learner = cluster.nodes.replica("far");
+            Path obstacle = block(cluster, "far");
+            cluster.produce("v", 0, 1);
+            awaitStall(store);
+
+            store.walkMemory().heapBytes(4 << 20);
+            Replica own = store.start(new Membership("far/0", List.of("far"), List.of()));
+            var _ = TestClient.untilApplied(() -> own, new TestClient().batch("SETRANGE k 4000000 x"));
+            eventually("the learner is paused", () -> learner.state().isPaused() && learner.memoryBytes() == 0);
+            assertThat(learner.status().problem()).isEmpty();
+
+            Files.delete(obstacle);
+            store.walkMemory().heapBytes(1 << 30);
+            cluster.awaitMissing("far");
+            assertThat(cluster.file("far", cluster.segments().getFirst()))
+                    .content(ISO_8859_1)
+                    .contains("v0;");
+        }
+    }
+
+    @Test
+    void aVoterLeavesSpaceForTheSegmentsOfTheEntriesThatItHasAccepted() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("c"), 128);
+                TopicCluster cluster = new TopicCluster(directory, List.of("a", "b", "c"), List.of())) {
+            cluster.nodes.lead("a");
+            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(32 * SmallDisk.MIB));
+            cluster.restart("c");
+            cluster.run(new EnsureTopic(LARGE, 1));
+            cluster.awaitCaughtUp();
+            Replica voter = cluster.nodes.replica("c");
+            Path obstacle = block(cluster, "c");
+            long index = voter.appliedIndex();
+
+            for (int i = 0; i < 480; i++) {
+                produceLarge(cluster);
+            }
+            eventually("entries are refused", () -> voter.degradation().equals(Optional.of(EntryGuard.LACKS_SPACE)));
+            assertThat(disk.folder().toFile().getUsableSpace()).isGreaterThan(50 * SmallDisk.MIB);
+
+            Files.delete(obstacle);
+            eventually("the accepted entries are applied", () -> voter.appliedIndex() > index + 160);
+        }
+    }
+
+    @Test
+    void recordsTriggerASnapshotOfALargeKeyspaceLaterThanOtherWrites() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of())) {
+            cluster.nodes.tuning(
+                    cluster.nodes.tuning().withSnapshots(new SnapshotCadence(1 << 20, 1L << 30, 100, 3_600_000)));
+            cluster.restart("a");
+            cluster.run(new EnsureTopic(LARGE, 1));
+            int keys = 64;
+            for (int i = 0; i < keys; i++) {
+                Args set = Args.of(List.of(Bytes.of("SET"), Bytes.of("k" + i), randomValue()));
+                var _ = TestClient.untilApplied(cluster.nodes::leader, new TestClient().batch(List.of(set)));
+            }
+            cluster.nodes.compactLog();
+            Replica leader = cluster.nodes.leader();
+            long saved = leader.counters().snapshotsSaved();
+
+            int batches = 0;
+            for (; leader.counters().snapshotsSaved() == saved; batches++) {
+                assertThat(batches).as("the log stays bounded").isLessThan(64 * keys);
+                produceLarge(cluster);
+            }
+
+            assertThat(batches).isGreaterThan(7 * keys);
+        }
+    }
+}
