@@ -3,6 +3,7 @@ package io.meridian.kafka.fetch;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.engine.topic.ReadPartitions;
@@ -92,12 +93,26 @@ final class BatchLoader {
                                 : each);
             } catch (NoSuchFileException _) {
                 return Optional.empty();
+            } catch (LostSegmentException _) {
+                if (!isCurrent(positions.get(i), each.state().segments().getFirst())) {
+                    return Optional.empty();
+                }
+                // Consumers report this error, whereas they would retry any other one silently and forever.
+                loaded.add(FetchedBatches.failed(Errors.CORRUPT_MESSAGE));
             } catch (IOException unreadable) {
                 loaded.add(FetchedBatches.failed(
                         KafkaErrors.of(unreadable, ApiKeys.FETCH).error()));
             }
         }
         return Optional.of(loaded);
+    }
+
+    /** Whether the latest state has this segment at a position. A lagging replica may name a deleted one. */
+    private boolean isCurrent(FetchPosition position, Segment segment) {
+        ReadPartitions.Position at =
+                new ReadPartitions.Position(position.topic(), position.partition(), position.offset());
+        return session.readLatest(new ReadPartitions(List.of(at))).getFirst().segments().stream()
+                .anyMatch(latest -> latest.id() == segment.id());
     }
 
     private Bytes read(FetchPosition position, ReadPartitions.Result state) throws IOException {

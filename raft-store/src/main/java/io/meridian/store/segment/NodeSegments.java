@@ -108,7 +108,8 @@ public final class NodeSegments implements SegmentReader {
                             location.database(), location.segment().id());
                     throw new NoSuchFileException(name.fileName(), null, "the segment has been deleted");
                 }
-                throw unavailable;
+                // Bytes that the applier is still trying to write are not lost.
+                throw local.writer().isWriting() ? missing : unavailable;
             }
         }
     }

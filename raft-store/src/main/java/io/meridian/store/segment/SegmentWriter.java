@@ -198,6 +198,11 @@ public final class SegmentWriter {
         return Optional.ofNullable(retriedFailure);
     }
 
+    /** Whether a write is in progress or is being retried. Any thread. */
+    boolean isWriting() {
+        return retriedFailure != null || writingNanos() > 0;
+    }
+
     /** The age of the write in progress; 0 if there is none. Any thread. */
     public long writingNanos() {
         return inProgress.nanos();

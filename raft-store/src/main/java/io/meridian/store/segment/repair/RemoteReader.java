@@ -2,6 +2,7 @@
 package io.meridian.store.segment.repair;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.LostSegmentException;
 import io.meridian.engine.segment.SegmentReader;
 import io.meridian.proto.SegmentChunk;
 import io.meridian.proto.SegmentRequest;
@@ -66,7 +67,9 @@ final class RemoteReader implements SegmentReader {
                 Throttle.pause(RETRY_NANOS);
                 found = find(request);
             }
-            return found.orElseThrow(() -> new UnavailableSegmentException(location))
+            return found.orElseThrow(() -> peers.haveAllAnswered()
+                            ? new LostSegmentException(UnavailableSegmentException.describe(location.segment()))
+                            : new UnavailableSegmentException(location))
                     .chunk();
         } finally {
             stripe.release();

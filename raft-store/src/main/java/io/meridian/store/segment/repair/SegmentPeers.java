@@ -100,6 +100,11 @@ final class SegmentPeers implements AutoCloseable {
         return Stream.concat(Stream.of(self), others).toList();
     }
 
+    /** Whether no request to any node has failed lately. */
+    boolean haveAllAnswered() {
+        return failedNanos.keySet().stream().noneMatch(this::hasFailed);
+    }
+
     private boolean hasFailed(String node) {
         Long failed = failedNanos.get(node);
         return failed != null && clock.nanos() - failed < REMEMBERED_NANOS;

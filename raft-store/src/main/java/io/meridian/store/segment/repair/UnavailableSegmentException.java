@@ -13,7 +13,7 @@ final class UnavailableSegmentException extends IOException {
         super(describe(location.segment()));
     }
 
-    private static String describe(Segment segment) {
+    static String describe(Segment segment) {
         return "no reachable node has all of the segment with the offsets " + segment.baseOffset() + " to "
                 + (segment.endOffset() - 1) + "; if it is lost, delete the partition's records before offset "
                 + segment.endOffset() + " with DeleteRecords, or wait for the retention";
