@@ -54,7 +54,7 @@ final class ArchitectureTest {
             engine.queue.schedule engine.queue.manage
             engine.queue.workflow.model engine.queue.workflow
             engine.family.operation engine.family.queue
-            engine.topic.admin engine.topic.group engine.topic.transaction engine.topic.rest
+            engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.rest
             engine.family.topic engine.family
 
             metadata
@@ -91,7 +91,7 @@ final class ArchitectureTest {
 
             kafka.api kafka.record kafka.admin kafka.cluster kafka.produce kafka.fetch
             kafka.maintenance kafka.session
-            kafka.leader kafka.group.shard kafka.group kafka.transaction
+            kafka.leader kafka.compaction kafka.group.shard kafka.group kafka.transaction
             kafka.instance kafka.rest
             kafka.sasl kafka.wire kafka
 

@@ -167,6 +167,12 @@ public final class PartitionLog {
         tables.put(TopicTables.PARTITIONS, key, partition().plusBytes(-segment.length()));
     }
 
+    /** Adds a written segment in the place of removed ones. */
+    public void insert(Segment segment) {
+        save(segment);
+        tables.put(TopicTables.PARTITIONS, key, partition().plusBytes(segment.length()));
+    }
+
     private void save(Segment segment) {
         tables.put(Segment.TABLE, key.then(segment.baseOffset()), segment);
     }

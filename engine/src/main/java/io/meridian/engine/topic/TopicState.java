@@ -23,6 +23,12 @@ import java.util.function.UnaryOperator;
 
 /** One database's topics, for the duration of one operation. */
 public final class TopicState {
+    /** The key in {@link Segment#TABLE} of the segment that compaction is writing. No topic has the number 0. */
+    public static final Key STAGED_SEGMENT = Key.of(0);
+
+    /** A database is short of disk once less than this fraction of its quota is left. */
+    private static final int SHORT_DISK_DIVISOR = 10;
+
     private final SegmentKeyspace keys;
     private final TopicLimits limits;
     private final List<TopicExtension> extensions;
@@ -30,6 +36,9 @@ public final class TopicState {
 
     /** Effects outside the tables. They cannot be undone, so they wait until the operation has succeeded. */
     private final List<Runnable> effects = new ArrayList<>();
+
+    /** Not in a table, so that it outlasts the refusal of a part of the operation. */
+    private boolean isShortOfDisk;
 
     public TopicState(SegmentKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
         this.keys = keys;
@@ -40,7 +49,13 @@ public final class TopicState {
 
     /** Runs a write completely or not at all. */
     public <R> R apply(TopicOperation<R> operation) {
-        R result = atomically(() -> operation.run(this));
+        R result = atomically(() -> {
+            R done = operation.run(this);
+            if (isShortOfDisk) {
+                extensions.forEach(extension -> extension.onShortOfDisk(this));
+            }
+            return done;
+        });
         effects.forEach(Runnable::run);
         effects.clear();
         return result;
@@ -183,11 +198,19 @@ public final class TopicState {
 
     /** Refuses records beyond the database's disk quota. */
     public void requireDisk(long bytes) {
-        long used = totals().diskBytes();
-        if (limits.diskBytes() > 0 && used + bytes > limits.diskBytes()) {
-            throw TopicError.POLICY_VIOLATION.because(
-                    "the topics use " + used + " bytes of the database's disk quota of " + limits.diskBytes()
-                            + "; delete records or lower a retention");
+        long quota = limits.diskBytes();
+        if (quota == 0 || totals().diskBytes() + bytes <= quota - quota / SHORT_DISK_DIVISOR) {
+            return;
+        }
+        isShortOfDisk = true;
+        // Compaction's copy does not count, or freeing space would get producers refused.
+        long used = totals().diskBytes()
+                - tables.find(Segment.TABLE, STAGED_SEGMENT)
+                        .map(Segment::length)
+                        .orElse(0L);
+        if (used + bytes > quota) {
+            throw TopicError.POLICY_VIOLATION.because("the topics use " + used
+                    + " bytes of the database's disk quota of " + quota + "; delete records or lower a retention");
         }
     }
 }

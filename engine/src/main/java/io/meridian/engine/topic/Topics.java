@@ -100,6 +100,7 @@ public final class Topics {
 
     /** Deletes some segments of a partition of a deleted topic, and after the last one its row. */
     public void purge(Key partition) {
+        state.extensions().forEach(extension -> extension.onPurged(state, partition));
         tables.rows(Segment.TABLE, partition)
                 .limit(PartitionLog.DELETIONS_MAX)
                 .forEach(row -> state.delete(row.key(), row.value()));

@@ -18,6 +18,8 @@ import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.admin.TopicSettings;
 import io.meridian.engine.topic.bridge.FeedRetention;
+import io.meridian.engine.topic.compaction.CompactionOperations;
+import io.meridian.engine.topic.compaction.CompactionSchedule;
 import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.group.GroupCleanup;
 import io.meridian.engine.topic.group.ReadGroups;
@@ -37,6 +39,7 @@ public final class TopicOperations {
             new GroupCleanup(),
             new RestExpiry(),
             new TransactionExtension(),
+            new CompactionSchedule(),
             new FeedRetention());
 
     static final RecordTypes TYPES = new RecordTypes(
@@ -51,6 +54,9 @@ public final class TopicOperations {
                     // Administration and retention.
                     List.of(ReadTopics.class, EnsureTopic.class, Maintain.class),
                     operationsIn(AdminOperations.class),
+
+                    // Compaction.
+                    operationsIn(CompactionOperations.class),
 
                     // Consumer groups.
                     List.of(ReadOffsets.class, ReadGroups.class),

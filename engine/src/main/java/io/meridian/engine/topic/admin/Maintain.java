@@ -52,6 +52,14 @@ public record Maintain() implements TopicOperation.Removal<Integer> {
         return deleted;
     }
 
+    /** The time before which nothing expires, as of the last run. It is usually in the past. */
+    public static long graceEndMillis(TopicState state) {
+        return state.tables()
+                .find(LAST_RUN, Key.ROOT)
+                .map(LastRun::graceEndMillis)
+                .orElse(0L);
+    }
+
     /** Returns the end of the grace period, which is usually in the past. */
     private static long checkClock(TopicState state) {
         Tables tables = state.tables();
