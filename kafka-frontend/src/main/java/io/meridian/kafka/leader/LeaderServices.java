@@ -95,6 +95,11 @@ public final class LeaderServices implements AutoCloseable {
         throw new CoordinatorNotAvailableException("node " + leader + " has not responded");
     }
 
+    /** Empty unless this node leads the group that has the database's topics. */
+    public Optional<Leadership> leadershipOf(int database) {
+        return groups.leadershipOf(database);
+    }
+
     /** Starts a request here, if this node is the leader. */
     CompletableFuture<Bytes> serve(String name, int database, Bytes body) {
         LeaderService service = services.get(name);

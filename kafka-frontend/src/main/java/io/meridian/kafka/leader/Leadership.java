@@ -26,6 +26,10 @@ public final class Leadership {
         return database;
     }
 
+    public String group() {
+        return route.name();
+    }
+
     /** Whether the database is still in this group and this node leads it, as far as it knows. */
     public boolean isCurrent() {
         Replica replica = route.localReplica();

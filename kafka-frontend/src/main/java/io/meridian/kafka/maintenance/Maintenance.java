@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ public final class Maintenance implements AutoCloseable {
 
     private final Router router;
     private final TopicPolicies policies;
+    private final IntConsumer afterRun;
     private final GroupCalls calls;
     private final TaskLoop loop = new TaskLoop("topic-maintenance");
     private final AlarmWatches watches;
@@ -52,8 +54,13 @@ public final class Maintenance implements AutoCloseable {
 
     private record Due(Replica leader, int database) {}
 
-    /** It begins with the first {@link #tick}. */
-    public Maintenance(Router router, TopicPolicies policies) {
+    /**
+     * It begins with the first {@link #tick}.
+     *
+     * @param afterRun receives the database after each run, and may block
+     */
+    public Maintenance(Router router, TopicPolicies policies, IntConsumer afterRun) {
+        this.afterRun = afterRun;
         this.router = router;
         this.policies = policies;
         this.calls = new GroupCalls(router);
@@ -100,6 +107,7 @@ public final class Maintenance implements AutoCloseable {
                     calls.write(due.leader.group(), due.database, line).reply());
             LOG.debug("the maintenance of database {} has deleted {} segments", database.name(), deleted);
             pauseNanos = PAUSE_NANOS;
+            afterRun.accept(due.database);
         } catch (CommandException | ControlException failed) {
             if (due.leader.isLeader()) {
                 LOG.warn(

@@ -22,7 +22,11 @@ import java.util.Optional;
  * @param addresses the advertised addresses, for the nodes that have one configured
  */
 public record KafkaSettings(
-        Optional<HostPort> listen, Map<NodeId, HostPort> addresses, Duration idleTimeout, TopicPolicies policies) {
+        Optional<HostPort> listen,
+        Map<NodeId, HostPort> addresses,
+        Duration idleTimeout,
+        long compactionBytesPerSecond,
+        TopicPolicies policies) {
     private static final SettingType<Integer> PARTITION_COUNT = SettingType.count(1, 100_000);
     private static final SettingType<Long> DISK_SIZE = SettingType.bytes("1KiB", "1024TiB");
 
@@ -61,6 +65,12 @@ public record KafkaSettings(
             SettingType.duration("1s", "1d"),
             "10m",
             "How long a Kafka connection may stay without a request before it is closed.");
+    static final Setting<Long> COMPACTION_BYTES_PER_SECOND = Setting.withDefault(
+            "kafka.compaction-bytes-per-second",
+            SettingType.bytes("1KiB", "1TiB"),
+            "128MiB",
+            "The work of log compaction on this node, for all databases together. Each byte that it reads or decodes "
+                    + "counts once, and each that it writes four times.");
 
     static final Setting<Boolean> OWN_AUTO_CREATE = own(AUTO_CREATE, SettingType.BOOLEAN);
     static final Setting<Integer> OWN_DEFAULT_PARTITIONS = own(DEFAULT_PARTITIONS, PARTITION_COUNT);
@@ -75,6 +85,7 @@ public record KafkaSettings(
             DISK_BYTES,
             MANAGED_DISK_BYTES,
             IDLE_TIMEOUT,
+            COMPACTION_BYTES_PER_SECOND,
             OWN_AUTO_CREATE,
             OWN_DEFAULT_PARTITIONS,
             OWN_PARTITIONS,
@@ -99,7 +110,11 @@ public record KafkaSettings(
             configured.put(database, policyOf(values, database));
         }
         return new KafkaSettings(
-                values.find(LISTEN), addresses, values.get(IDLE_TIMEOUT), new TopicPolicies(managed, configured));
+                values.find(LISTEN),
+                addresses,
+                values.get(IDLE_TIMEOUT),
+                values.get(COMPACTION_BYTES_PER_SECOND),
+                new TopicPolicies(managed, configured));
     }
 
     private static TopicPolicy policyOf(Values values, String database) {

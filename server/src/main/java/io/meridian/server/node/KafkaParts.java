@@ -4,6 +4,7 @@ package io.meridian.server.node;
 import io.meridian.kafka.KafkaApis;
 import io.meridian.kafka.api.KafkaApi;
 import io.meridian.kafka.api.KafkaNode;
+import io.meridian.kafka.compaction.Compactor;
 import io.meridian.kafka.group.GroupCoordinator;
 import io.meridian.kafka.group.shard.Shards;
 import io.meridian.kafka.instance.InstanceService;
@@ -42,6 +43,7 @@ public final class KafkaParts implements AutoCloseable {
     private final Shards shards = new Shards();
     private final GroupCoordinator groups;
     private final List<KafkaApi> apis;
+    private final Compactor compactor;
     private final Maintenance maintenance;
     private final InstanceService instances;
     private final RestGateway rest;
@@ -70,7 +72,12 @@ public final class KafkaParts implements AutoCloseable {
         leaders.register(InstanceService.SERVICE, instances);
         this.rest = new RestGateway(node, instances, heapBytes / REST_HEAP_DIVISOR);
         this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node, groups) : List.of();
-        this.maintenance = new Maintenance(router, node.policies());
+        this.compactor = new Compactor(
+                leaders,
+                node.segments(),
+                config.kafka().compactionBytesPerSecond(),
+                store.walkMemory().heapBytes());
+        this.maintenance = new Maintenance(router, node.policies(), compactor::check);
     }
 
     void tick() {
@@ -131,6 +138,7 @@ public final class KafkaParts implements AutoCloseable {
     @Override
     public void close() {
         maintenance.close();
+        compactor.close();
         server.ifPresent(KafkaServer::close);
         rest.endWaits();
         instances.close();

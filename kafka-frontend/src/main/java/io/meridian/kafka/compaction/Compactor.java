@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.compaction;
+
+import io.meridian.control.common.ControlException;
+import io.meridian.control.common.GroupCalls;
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.segment.Segment;
+import io.meridian.engine.segment.SegmentReader;
+import io.meridian.engine.segment.SegmentReader.Range;
+import io.meridian.engine.topic.TopicOperation;
+import io.meridian.engine.topic.compaction.CompactionOperations.AbandonCompaction;
+import io.meridian.engine.topic.compaction.CompactionOperations.BeginCompaction;
+import io.meridian.engine.topic.compaction.CompactionOperations.IsCompactionDue;
+import io.meridian.engine.topic.compaction.Job;
+import io.meridian.engine.topic.model.TopicError;
+import io.meridian.kafka.leader.LeaderServices;
+import io.meridian.kafka.leader.Leadership;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Runs the compaction of the databases that this node leads, a few at a time and in turns. One per node, whether or not
+ * it has a Kafka port. It has no thread while nothing is due. Thread-safe.
+ */
+public final class Compactor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+
+    /** Platform threads, because decompressing and hashing would occupy the carriers of the clients' requests. */
+    private static final int THREADS = 2;
+
+    private static final long KEEP_ALIVE_SECONDS = 10;
+
+    /** The work of a phase of a run, after which it yields to waiting databases. */
+    private static final long TURN_BYTES = 512L << 20;
+
+    private static final long KEY_MAP_HEAP_DIVISOR = 32;
+    private static final long KEY_MAP_BYTES_MAX = 128L << 20;
+
+    /** How long a run waits for its database's time budget before it gives up its key map. */
+    private static final int BUSY_ATTEMPTS_MAX = 50;
+
+    private static final long BUSY_PAUSE_MILLIS = 100;
+
+    private final LeaderServices leaders;
+    private final SegmentReader segments;
+    private final ByteRate rate;
+    private final int keysMax;
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            KEEP_ALIVE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("topic-compaction-", 0).factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    /** The databases that are waiting or running. It bounds the executor's queue. */
+    private final Set<Integer> busy = ConcurrentHashMap.newKeySet();
+
+    /** @param heapBytes the node's share of the heap */
+    public Compactor(LeaderServices leaders, SegmentReader segments, long bytesPerSecond, long heapBytes) {
+        this.leaders = leaders;
+        this.segments = segments;
+        this.rate = new ByteRate(bytesPerSecond);
+        this.keysMax = KeyMap.keysIn(Math.min(heapBytes / KEY_MAP_HEAP_DIVISOR, KEY_MAP_BYTES_MAX));
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Queues a database if this node leads it and a partition is due. Blocks for one read, and throws as that does. */
+    public void check(int database) {
+        boolean isDue = !busy.contains(database)
+                && leaders.leadershipOf(database)
+                        .filter(leadership -> leadership.run(new IsCompactionDue()))
+                        .isPresent();
+        if (isDue && busy.add(database)) {
+            threads.execute(() -> takeTurn(database));
+        }
+    }
+
+    private void takeTurn(int database) {
+        boolean hasMore = false;
+        try {
+            hasMore = leaders.leadershipOf(database).filter(this::runOnce).isPresent();
+        } catch (CommandException | ControlException failed) {
+            LOG.debug("the compaction of database {} waits for its next maintenance: {}", database, failed.toString());
+        } finally {
+            if (hasMore) {
+                threads.execute(() -> takeTurn(database));
+            } else {
+                busy.remove(database);
+            }
+        }
+    }
+
+    /** Returns whether the database has more to do. */
+    private boolean runOnce(Leadership leadership) {
+        Job job = leadership.run(new BeginCompaction()).orElse(null);
+        if (job == null) {
+            return false;
+        }
+        String partition = job.topic().name() + "-" + job.partition() + " of database " + leadership.database();
+        try {
+            Cleaner cleaner = new Cleaner(new Context(leadership), job, keysMax);
+            boolean hasMore = cleaner.run();
+            LOG.debug("the compaction of {} has freed {} bytes", partition, cleaner.freedBytes());
+            return hasMore;
+        } catch (IOException | RuntimeException failed) {
+            if (threads.isShutdown() || !leadership.isCurrent()) {
+                return false; // The next leader continues the pass.
+            }
+            LOG.atLevel(isCancelled(failed) ? Level.DEBUG : Level.WARN)
+                    .log("the compaction of {} has failed, and will be repeated: {}", partition, failed.toString());
+            return leadership.run(new AbandonCompaction(job.token()));
+        }
+    }
+
+    /** Whether the topic has been deleted, reconfigured or restored. */
+    private static boolean isCancelled(Exception failure) {
+        return failure instanceof CommandException refused
+                && TopicError.Refusal.of(refused.reply())
+                        .map(TopicError.Refusal::error)
+                        .filter(error -> error == TopicError.PRODUCER_FENCED || error == TopicError.UNKNOWN_TOPIC_ID)
+                        .isPresent();
+    }
+
+    private final class Context implements RunContext {
+        private final Leadership leadership;
+
+        Context(Leadership leadership) {
+            this.leadership = leadership;
+        }
+
+        @Override
+        public <R> R run(TopicOperation<R> operation) {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return leadership.run(operation);
+                } catch (CommandException refused) {
+                    if (refused.reply().kind() != FailureKind.BUSY || attempt == BUSY_ATTEMPTS_MAX) {
+                        throw refused;
+                    }
+                    GroupCalls.pause(BUSY_PAUSE_MILLIS);
+                }
+            }
+        }
+
+        @Override
+        public Bytes read(Segment segment, Range range) throws IOException {
+            if (!leadership.isCurrent()) {
+                throw new IOException("this node no longer leads the database");
+            }
+            return segments.read(new SegmentReader.Location(leadership.group(), leadership.database(), segment), range);
+        }
+
+        @Override
+        public void throttle(long bytes) throws IOException {
+            try {
+                rate.pass(bytes);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the node is stopping");
+            }
+        }
+
+        @Override
+        public boolean shouldYield(long bytes) {
+            return bytes >= TURN_BYTES && !threads.getQueue().isEmpty();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}
