@@ -42,6 +42,7 @@ final class HealthIT {
                                 "[+]databases ok\n",
                                 "[+]restored groups ok\n",
                                 "[+]node ok\n",
+                                "[+]segments ok\n",
                                 "[+]sleep ok\n");
                 assertThat(ready.statusCode()).isEqualTo(200);
                 assertThat(get(http, address, "/livez").body()).contains("[+]group us/0 ok\n");

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Reports the segments of topics that the node's replicas lack, and names those that no node sends. */
+/** Reports the segments that the node's replicas lack or cannot write, and names those that no node sends. */
 public final class SegmentCheck {
     private static final int NAMED_PER_GROUP_MAX = 5;
 
@@ -28,6 +28,7 @@ public final class SegmentCheck {
 
     public static List<Finding> findings(Store store, Catalog catalog) {
         List<Finding> findings = new ArrayList<>();
+        store.segments().stallReason().map(SegmentCheck::stalled).ifPresent(findings::add);
         for (Replica replica : store.replicas()) {
             RepairStatus status = store.repair().status(replica.group());
             if (status.missingSegments() > 0) {
@@ -39,6 +40,14 @@ public final class SegmentCheck {
                             findings.add(unavailable(lost, replica, catalog).inGroup(replica.group())));
         }
         return findings;
+    }
+
+    private static Finding stalled(String reason) {
+        return new Finding(
+                Severity.CRITICAL,
+                "segments-unwritable",
+                reason,
+                "Delete other programs' files, enlarge the volume or repair the disk, and the replica continues.");
     }
 
     private static Finding missing(RepairStatus status) {

@@ -444,6 +444,7 @@ public final class Serving implements AutoCloseable {
         health.setCatchUp(timeout -> new CatchUp(router.views(), timer).within(timeout));
 
         health.addReadinessCheck("sleep", store.sleep()::stallReason);
+        health.addReadinessCheck("segments", store.segments()::stallReason);
         health.addReadinessCheck(
                 "providers",
                 () -> router.missingUpstream(
