@@ -6,6 +6,8 @@ import static io.meridian.kafka.KafkaFixture.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.server.testing.Await;
+import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Program;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -92,6 +94,24 @@ class RestConsumersIT {
                                             .partition()))
                     .isOne();
         }
+    }
+
+    @Test
+    void anInstanceSharesPartitionsWithKafkajs() throws Exception {
+        createTopic(2);
+        Program.requireNode()
+                .runChecks(
+                        "js/upstash-kafka-group.mjs",
+                        2,
+                        Map.of(
+                                "TOPIC",
+                                topic,
+                                "KAFKA_BOOTSTRAP",
+                                kafka.clients().bootstrap(),
+                                "REST_URL",
+                                rest().url(),
+                                "REST_PASSWORD",
+                                LocalCluster.token(KafkaFixture.REGION)));
     }
 
     @Test
