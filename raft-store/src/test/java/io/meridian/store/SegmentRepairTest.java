@@ -11,6 +11,7 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentReader.Location;
 import io.meridian.engine.topic.admin.AdminOperations.DeleteRecords;
 import io.meridian.proto.Epoch;
+import io.meridian.proto.SegmentStatus;
 import io.meridian.store.Verification.Verdict;
 import io.meridian.store.log.Folders;
 import io.meridian.store.membership.Replacement;
@@ -178,6 +179,37 @@ final class SegmentRepairTest {
             assertThat(Files.size(cluster.file("a", segment))).isGreaterThan(segment.length());
             assertThat(fetch(cluster.store("c"), segment, 0)).contains("v0;").doesNotContain("lost1;");
         }
+    }
+
+    @Test
+    void aReplicaReportsThatItsDiskIsTooSmallForWhatItLacks() throws Exception {
+        try (TopicCluster cluster = new TopicCluster(directory, List.of("a"), List.of())) {
+            cluster.produce("v", 0, 1);
+            Segment segment = cluster.segments().getFirst();
+            // Enough for writes, but not for a repair, which leaves twice the minimum.
+            long freeBytesMin = Files.getFileStore(directory).getUsableSpace() / 3 * 2;
+            cluster.nodes.tuning(cluster.nodes.tuning().withFreeBytesMin(freeBytesMin));
+            cluster.restart("a");
+            cluster.awaitCaughtUp();
+            assertThat(lacksSpace(cluster, "a")).isFalse();
+
+            Files.delete(cluster.file("a", segment));
+            cluster.folder("a").verify(new SegmentName(0, segment.id()), _ -> {});
+
+            assertThat(lacksSpace(cluster, "a")).isTrue();
+        }
+    }
+
+    private static boolean lacksSpace(TopicCluster cluster, String node) {
+        return cluster
+                .store(node)
+                .repair()
+                .copies(GROUP, 0, OptionalInt.of(0), List.of(node))
+                .join()
+                .byNode()
+                .values()
+                .stream()
+                .anyMatch(SegmentStatus::getLacksSpace);
     }
 
     @Test
