@@ -7,14 +7,21 @@ import static io.meridian.kafka.RelocatedTopic.poll;
 import static io.meridian.kafka.RelocatedTopic.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
+import io.meridian.store.Replica;
+import io.meridian.store.lost.LostFolder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -24,6 +31,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Kafka's clients and the operator see of records that a forced failover has lost. */
 @Tag("long")
@@ -91,8 +100,9 @@ final class TopicFailoverIT {
     }
 
     /** Region us is down while the database moves from ap to eu, and then takes over its old group. */
-    @Test
-    void theEpochDoesNotFallWhenASourceThatMissedTheSwitchIsFenced() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRecordsOfASourceThatMissedTheSwitchAreKeptAndTheEpochDoesNotFall(boolean isLogCompacted) throws Exception {
         ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu", "us"), 1, 0, SETTINGS));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
@@ -111,6 +121,10 @@ final class TopicFailoverIT {
             try (KafkaProducer<String, String> producer =
                     KafkaClients.of(cluster, "us-1").producer()) {
                 send(producer, "missed");
+                for (int i = 0; isLogCompacted && i < 2; i++) {
+                    send(producer, "filler");
+                    Await.until("a snapshot is saved", () -> snapshot(cluster.replica("us-1", "ap")));
+                }
             }
             int seen = cluster.replica("us-1", "ap").moveSource().topics(0).epoch();
 
@@ -120,8 +134,30 @@ final class TopicFailoverIT {
                     "the new owner's epoch is at least the one that clients have seen",
                     () -> cluster.replica("eu-1", "eu").moveSource().topics(0).epoch() >= seen);
             assertThat(seen).isPositive();
-            assertThat(operator.runUntilDone("us-1", "replay-lost?run=3")).contains("replayed 1 writes");
-            assertValues(cluster, "eu-1", List.of("early", "missed"));
+            if (isLogCompacted) {
+                assertThat(Files.readAllLines(oldRecordsOf("us-1")))
+                        .hasSize(3)
+                        .first(STRING)
+                        .startsWith("{\"topic\":\"clicks\",\"partition\":0,\"baseOffset\":1,\"batchBase64\":");
+            } else {
+                assertThat(operator.runUntilDone("us-1", "replay-lost?run=3")).contains("replayed 1 writes");
+                assertValues(cluster, "eu-1", List.of("early", "missed"));
+            }
+        }
+    }
+
+    private static boolean snapshot(Replica replica) {
+        CompletableFuture<Boolean> saved = new CompletableFuture<>();
+        replica.snapshot(saved::complete);
+        return saved.join();
+    }
+
+    private Path oldRecordsOf(String node) throws IOException {
+        try (Stream<Path> files =
+                Files.walk(LostFolder.parentIn(folder.resolve(node).resolve("store")))) {
+            return files.filter(file -> file.endsWith("database-0-old-records.jsonl"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 }

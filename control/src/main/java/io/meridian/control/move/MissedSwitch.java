@@ -22,6 +22,7 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.rdb.RdbFile;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.metadata.GroupId;
 import io.meridian.router.route.InternalProposer;
 import io.meridian.router.route.Layouts;
 import io.meridian.store.Replica;
@@ -55,6 +56,9 @@ record MissedSwitch(
     private static final int EARLIER_ENTRIES = 4_096;
 
     private static final int CHUNK_BYTES = 1 << 20;
+
+    /** A failover is dated by the clock of the node that started it, which may have been ahead of the group's. */
+    private static final long CLOCK_MARGIN_MILLIS = 1_000;
 
     /**
      * The log position of a group's fence.
@@ -96,6 +100,7 @@ record MissedSwitch(
                             steps.entry().index());
             if (fenced.isEmpty() || !saveWrites(replica, partition, ownership, mark.index(), fenced.get(), folder)) {
                 saveMessages(replica, partition, ownership, folder);
+                saveRecords(replica, partition, ownership, folder);
                 saveKeys(replica, partition, ownership, folder);
             }
         } catch (IOException failed) {
@@ -232,6 +237,33 @@ record MissedSwitch(
         } catch (IllegalStateException interrupted) {
             throw MoveException.retryable(
                     "the old messages of group " + partition.group() + " were not saved: " + interrupted.getMessage());
+        }
+    }
+
+    private void saveRecords(Replica replica, Partition partition, KeyOwnership ownership, Path folder)
+            throws IOException {
+        if (!hasLeft(Bytes.EMPTY, ownership)
+                || replica.moveSource().topics(partition.database()).segments() == 0) {
+            return;
+        }
+        long failoverMillis = moves.topology()
+                .group(GroupId.parse(partition.group()))
+                .lineage()
+                .getEpoch()
+                .getStartedMillis();
+        OldRecords records;
+        try (DatabaseWalk walk = walkOf(replica, partition)) {
+            records = new OldRecords(walk, failoverMillis - CLOCK_MARGIN_MILLIS);
+        } catch (IllegalStateException interrupted) {
+            throw MoveException.retryable(
+                    "the old records of group " + partition.group() + " were not saved: " + interrupted.getMessage());
+        }
+        if (!records.isEmpty()) {
+            Path file =
+                    Files.createDirectories(folder).resolve("database-" + partition.database() + "-old-records.jsonl");
+            records.save(store.segments(), partition, file);
+            LOG.warn(
+                    "group {} accepted records for topics that had moved away. {} lists them", partition.group(), file);
         }
     }
 

@@ -11,12 +11,12 @@ import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicSummary;
 
 /** The tables of topics and partitions, except {@link Segment#TABLE} and those of {@link TopicSummary}. */
-final class TopicTables {
+public final class TopicTables {
     /** By name. */
     static final Table<Topic> TOPICS = Table.of(130, Topic.class);
 
     /** The name of each topic, by number. */
-    static final Table<String> NAMES = Table.of(131, String.class);
+    public static final Table<String> NAMES = Table.of(131, String.class);
 
     /** By topic number and partition. A partition without a row has never had a record. */
     static final Table<Partition> PARTITIONS = Table.of(132, Partition.class);
