@@ -3,6 +3,7 @@ package io.meridian.control.move;
 
 import io.meridian.control.controller.MoveCoordinator;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.MoveCommands.Step;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.engine.placement.KeyOwnership;
@@ -227,6 +228,7 @@ final class MoveAttempt {
         try (KeyCopier copy = new KeyCopier(keys, beginCopy(keys), targetSteps, bytes -> check(target, bytes))) {
             // From here on, the copy itself notices hidden keys that need a higher level.
             requireLevel(source, target);
+            requireNoChangeFeed(source);
             while (copy.copyNextBatch()) {
                 moves.progress("copying keys: " + copy.keys() + " so far", Math.min(copy.bytes(), total), total);
             }
@@ -330,6 +332,21 @@ final class MoveAttempt {
         }
     }
 
+    /**
+     * Refuses to split a database that has a change feed, which would miss the keys of the other group. The copy keeps
+     * the database awake, and the source accepts no new feed once it has released the keys.
+     */
+    private void requireNoChangeFeed(Replica source) {
+        int database = move.getDatabase();
+        if (to.isSplit()
+                && !from.isSplit()
+                && source.read(database, 0, keys -> keys.topics().hasChangeFeeds(database) ? Reply.ONE : Reply.ZERO)
+                        .equals(Reply.ONE)) {
+            throw MoveException.fatal(
+                    "a change feed needs all keys in one group: see TOPIC.FEED LIST and TOPIC.FEED DEL");
+        }
+    }
+
     /** Refuses a target whose feature level is too low for the commands that the keys' clients may already use. */
     static void requireLevel(io.meridian.engine.entry.Replica source, io.meridian.engine.entry.Replica target) {
         int level = source.featureLevel();
@@ -416,6 +433,7 @@ final class MoveAttempt {
             }
             // Checked again now that the source accepts no writes to these keys: its feature level may have risen.
             requireLevel(source, target);
+            requireNoChangeFeed(source);
             lastRoundNanos = OptionalLong.of(System.nanoTime());
             Layout.Fence beforeRound = targetSteps.entry();
             copy.copyChanges();
