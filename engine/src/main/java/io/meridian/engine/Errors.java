@@ -69,6 +69,13 @@ public final class Errors {
     /** The result of a read that needs the keys of a sleeping database. Its caller wakes the database and retries. */
     public static final Reply.Failure ASLEEP = FailureKind.LOADING.failure("the database is asleep on this node");
 
+    /**
+     * The reply to a stream command whose key names a partition. Only scripts and transactions see it: otherwise the
+     * client's node then reads the records from their files.
+     */
+    public static final Reply.Failure READS_PARTITION =
+            new Reply.Failure("ERR a partition of a topic cannot be read in a script or a transaction");
+
     private Errors() {}
 
     /** Whether a replica has answered {@link #ASLEEP}. */

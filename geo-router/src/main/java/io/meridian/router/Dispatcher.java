@@ -22,6 +22,7 @@ import io.meridian.router.session.CommandRecorder;
 import io.meridian.router.session.FanOut;
 import io.meridian.router.session.Login;
 import io.meridian.router.session.NewPasswords;
+import io.meridian.router.session.PartitionReads;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
@@ -58,6 +59,7 @@ final class Dispatcher {
     private final PipelineOrder order;
     private final Routing routing;
     private final Reads reads;
+    private final PartitionReads partitions;
     private final Writes writes;
     private final BlockingCommands blocked;
     private final LocalCommands localCommands;
@@ -100,6 +102,7 @@ final class Dispatcher {
         this.pauses = gates.pauses();
         this.wake = gates.wake();
         this.reads = runners.reads();
+        this.partitions = new PartitionReads(parts, login, order, reads);
         this.writes = runners.writes();
         this.blocked = runners.blocked();
         this.localCommands = runners.localCommands();
@@ -230,7 +233,8 @@ final class Dispatcher {
      */
     private boolean run(Command command, Args args, ReplySink sink) {
         PipelineOrder.Start start = order.startOf(command, args);
-        if (start == PipelineOrder.Start.LATER) {
+        boolean mayNamePartition = PartitionReads.mayNamePartition(command, args);
+        if (start == PipelineOrder.Start.LATER || (mayNamePartition && order.unanswered() > 0)) {
             return backpressure.apply();
         }
         boolean isAccepted =
@@ -241,6 +245,15 @@ final class Dispatcher {
                         writing = Transactions.isExec(local) && order.isWriting();
                         yield isRun;
                     }
+                    case Command.Read read
+                    when mayNamePartition ->
+                        partitions.accept(
+                                        read,
+                                        args,
+                                        routing.current(),
+                                        parts.consistency().level(),
+                                        sink)
+                                || backpressure.apply();
                     case Command.Read read
                     when start == PipelineOrder.Start.WITH_THE_WRITE -> writes.piggyback(read, args, sink);
                     case Command.Read read -> reads.accept(read, args, routing.current(), sink) || backpressure.apply();

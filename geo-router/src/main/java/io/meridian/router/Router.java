@@ -16,6 +16,7 @@ import io.meridian.router.acl.NonceSweeps;
 import io.meridian.router.acl.UsersFromLeader;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.NodeContext;
+import io.meridian.router.common.PartitionReader;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.router.diagnostics.DatabaseInspector;
 import io.meridian.router.diagnostics.NodeInspector;
@@ -400,6 +401,11 @@ public final class Router {
 
     public Quotas quotas() {
         return parts.quotas();
+    }
+
+    /** Lets Redis clients read the partitions of topics as streams. */
+    public void servePartitions(PartitionReader reader) {
+        context.partitionReader(reader);
     }
 
     public Counters counters() {

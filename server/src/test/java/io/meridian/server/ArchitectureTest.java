@@ -92,7 +92,7 @@ final class ArchitectureTest {
             kafka.api kafka.record kafka.admin kafka.cluster kafka.produce kafka.fetch
             kafka.maintenance kafka.session
             kafka.leader kafka.compaction kafka.group.shard kafka.group kafka.transaction
-            kafka.instance kafka.rest
+            kafka.instance kafka.rest kafka.stream
             kafka.sasl kafka.wire kafka
 
             management.json management.identity management.audit management.api management.account management.plan

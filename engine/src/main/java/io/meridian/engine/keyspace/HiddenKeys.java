@@ -8,6 +8,7 @@ import io.meridian.engine.ordered.KeySort;
 import io.meridian.engine.ordered.SortedIndex;
 import io.meridian.engine.ordered.Table;
 import io.meridian.engine.queue.model.Publication;
+import io.meridian.engine.queue.workflow.model.Entry;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentAppend;
@@ -125,6 +126,11 @@ final class HiddenKeys implements MeteredKeyspace {
     @Override
     public void topicChanged(long topic) {
         group.effects().topicChanged(view.database, topic);
+    }
+
+    @Override
+    public void partitionChanged(Bytes key) {
+        group.effects().partitionChanged(view.database, key);
     }
 
     @Override

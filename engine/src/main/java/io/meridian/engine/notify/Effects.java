@@ -366,6 +366,15 @@ public final class Effects {
         if (keyEvent != KeyEvent.EXPIRED && keyEvent != KeyEvent.HEXPIRED && keyEvent != KeyEvent.EVICTED) {
             unsaved.add(database);
         }
+        report(database, number, key, keyEvent);
+    }
+
+    /** Records that a partition has got records, as a change of the key under which it is read as a stream. */
+    public void partitionChanged(int database, Bytes key) {
+        report(database, 0, key, KeyEvent.NONE);
+    }
+
+    private void report(int database, int number, Bytes key, KeyEvent keyEvent) {
         boolean mayBeWatched = !watched.isEmpty();
         boolean mayBeWanted = interest.wantsAny(database);
         if (!mayBeWatched && !mayBeWanted) {

@@ -12,6 +12,9 @@ public interface SegmentKeyspace extends HiddenKeyspace {
     /** Wakes the consumers that wait for a topic. */
     void topicChanged(long topic);
 
+    /** Wakes the Redis clients that wait for a partition under this key. */
+    void partitionChanged(Bytes key);
+
     /** The lowest leader epoch of the database, which failovers and restores of its group raise. */
     int epochFloor();
 

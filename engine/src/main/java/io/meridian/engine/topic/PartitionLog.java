@@ -91,7 +91,7 @@ public final class PartitionLog {
         if (exceedsRetention(longer)) {
             reviewBy(state.nowMillis());
         }
-        state.notifyChange(topic);
+        state.notifyChange(topic, index);
         return header;
     }
 

@@ -10,6 +10,7 @@ import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentKeyspace;
+import io.meridian.engine.topic.model.PartitionKey;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
@@ -177,6 +178,12 @@ public final class TopicState {
     /** Wakes the consumers that wait for a topic. */
     public void notifyChange(Topic topic) {
         effects.add(() -> keys.topicChanged(topic.number()));
+    }
+
+    /** Wakes those consumers, and the Redis clients that read one of its partitions as a stream. */
+    void notifyChange(Topic topic, int partition) {
+        notifyChange(topic);
+        effects.add(() -> keys.partitionChanged(new PartitionKey(topic.name(), partition).bytes()));
     }
 
     /** Whether the database has reached its memory limit. Only a write can tell. */

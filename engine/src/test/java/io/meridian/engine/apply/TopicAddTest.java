@@ -97,6 +97,19 @@ class TopicAddTest {
     }
 
     @Test
+    @Tag("long")
+    void aTransactionHoldsAThousandSmallRecordsButNotTenThousand() {
+        assertThat(group.exec(Collections.nCopies(1_000, "TOPIC.ADD t v").toArray(String[]::new))
+                        .items())
+                .hasSize(1_000);
+        assertThat(group.exec(Collections.nCopies(10_000, "TOPIC.ADD t v").toArray(String[]::new))
+                        .reply())
+                .asString()
+                .contains("EXECABORT");
+        assertThat(group.appends()).hasSize(1_000);
+    }
+
+    @Test
     void aRefusedRecordAbortsItsWholeTransaction() {
         group.policy = new CommandPolicy(new TopicLimits(10, 100), 1);
 

@@ -21,6 +21,7 @@ import io.meridian.router.route.Routing;
 import io.meridian.router.session.CommandRecorder;
 import io.meridian.router.session.GroupAccess;
 import io.meridian.router.session.Login;
+import io.meridian.router.session.PartitionReads;
 import io.meridian.router.session.PipelineOrder;
 import io.meridian.router.session.Reads;
 import io.meridian.router.session.SessionParts;
@@ -54,6 +55,7 @@ public final class BlockingCommands {
     private final Login login;
     private final PipelineOrder order;
     private final Reads reads;
+    private final PartitionReads partitions;
     private final TrackedKeys tracking;
     private final SessionWaits waits;
     // The currently blocked command. Other clients' threads read it too.
@@ -87,6 +89,7 @@ public final class BlockingCommands {
         this.login = login;
         this.order = order;
         this.reads = reads;
+        this.partitions = new PartitionReads(parts, login, order, reads);
         this.writes = writes;
         this.groups = groups;
         this.budget = budget;
@@ -158,7 +161,9 @@ public final class BlockingCommands {
         // A replica that has stopped applying entries stays stale forever, so only the leader can have the awaited
         // data.
         Consistency level = route.view().isLive() ? consistency.level() : Consistency.LINEARIZABLE;
-        return reads.accept(command, line, route, level, sink);
+        return PartitionReads.mayNamePartition(command, line)
+                ? partitions.accept(command, line, route, level, sink)
+                : reads.accept(command, line, route, level, sink);
     }
 
     /** Rejects an attempt if the client has lost the permission to run the command. */

@@ -22,6 +22,7 @@ public final class NodeContext {
     private final Spec exec;
     private volatile Topology topology;
     private volatile List<String> otherNodes;
+    private volatile PartitionReader partitionReader = PartitionReader.NONE;
 
     /** The timeouts and size limits of requests; {@code Router.Settings} describes each. */
     public record Limits(long requestTimeoutMillis, long localWaitMillis, int keyBytesMax, int queueBytesMax) {}
@@ -83,6 +84,14 @@ public final class NodeContext {
     /** The names of all other nodes of the cluster. */
     public List<String> otherNodes() {
         return otherNodes;
+    }
+
+    public PartitionReader partitionReader() {
+        return partitionReader;
+    }
+
+    public void partitionReader(PartitionReader reader) {
+        partitionReader = reader;
     }
 
     public Environment environment() {

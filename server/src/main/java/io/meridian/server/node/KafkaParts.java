@@ -11,6 +11,7 @@ import io.meridian.kafka.instance.InstanceService;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.maintenance.Maintenance;
 import io.meridian.kafka.rest.RestGateway;
+import io.meridian.kafka.stream.PartitionStreams;
 import io.meridian.kafka.wire.KafkaLimits;
 import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.Topology;
@@ -65,6 +66,7 @@ public final class KafkaParts implements AutoCloseable {
                 config.kafka().policies());
         router.quotas()
                 .limitTopics(database -> config.kafka().policies().of(database).forCommands());
+        router.servePartitions(new PartitionStreams(node));
         this.leaders = leaders;
         leaders.register(Shards.SERVICE, shards);
         this.groups = GroupCoordinator.of(leaders);

@@ -219,34 +219,30 @@ public final class StreamCommands {
 
     private static Query length(Args args) {
         Bytes key = args.bytesAt(1);
-        return keys -> keys.find(key, StreamValue.class)
-                .<Reply>map(stream -> Reply.Int.of(stream.size()))
-                .orElse(Reply.ZERO);
+        return keys -> {
+            Optional<StreamValue> stream = keys.find(key, StreamValue.class);
+            if (stream.isEmpty()) {
+                PartitionKeys.checkMissing(keys, key);
+                return Reply.ZERO;
+            }
+            return Reply.Int.of(stream.get().size());
+        };
     }
 
     private static Query range(Args args, boolean isAscending) {
         Bytes key = args.bytesAt(1);
-        StreamId low = StreamId.rangeStart(args.bytesAt(isAscending ? 2 : 3));
-        StreamId high = StreamId.rangeEnd(args.bytesAt(isAscending ? 3 : 2));
-        ArgReader options = new ArgReader(args, 4);
-        long count = -1;
-        while (options.hasNext()) {
-            if (!options.take("COUNT", 1)) {
-                throw Errors.syntax();
-            }
-            count = Math.max(0, options.nextLong());
-        }
-        long limit = count;
+        StreamRange range = StreamRange.of(args, isAscending);
         return keys -> {
             Optional<StreamValue> stream = keys.find(key, StreamValue.class);
             if (stream.isEmpty()) {
+                PartitionKeys.checkMissing(keys, key);
                 return Reply.EMPTY_ARRAY;
             }
-            if (limit == 0) {
+            if (range.countMax() == 0) {
                 return Reply.NIL_ARRAY;
             }
-            EntryCollector entries = new EntryCollector(limit < 0 ? 0 : limit, new StreamReplyBudget(keys, true));
-            stream.get().visit(low, high, isAscending, entries::add);
+            EntryCollector entries = new EntryCollector(range.countMax(), new StreamReplyBudget(keys, true));
+            stream.get().visit(range.low(), range.high(), isAscending, entries::add);
             return entries.reply();
         };
     }

@@ -154,6 +154,7 @@ final class StreamReads {
             streams.add(view.find(keys.get(i), StreamValue.class));
             afterId.add(startAfter(streams.getLast(), positions.get(i)));
         }
+        PartitionKeys.check(view, keys, streams);
         List<Reply> read = new ArrayList<>();
         StreamReplyBudget budget = new StreamReplyBudget(view, totalCountMax, bytesMax);
         for (int i = 0; i < keys.size() && !budget.isExhausted(); i++) {
@@ -240,7 +241,19 @@ final class StreamReads {
 
     /** The number of entries from one stream that surely fit into the reply. MAXSIZE always allows one. */
     long entriesMax() {
-        return bytesMax < Long.MAX_VALUE ? 1 : Math.min(count == 0 ? Long.MAX_VALUE : count, totalCountMax);
+        return bytesMax < Long.MAX_VALUE ? 1 : Math.min(countMax(), totalCountMax);
+    }
+
+    long countMax() {
+        return count == 0 ? Long.MAX_VALUE : count;
+    }
+
+    long totalCountMax() {
+        return totalCountMax;
+    }
+
+    long bytesMax() {
+        return bytesMax;
     }
 
     boolean isBlocking() {

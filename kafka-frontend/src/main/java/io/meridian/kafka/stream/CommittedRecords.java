@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka.stream;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.segment.BatchBuilder;
+import io.meridian.engine.topic.ReadBounds;
+import io.meridian.engine.topic.model.PartitionKey;
+import io.meridian.engine.topic.model.TopicError;
+import io.meridian.kafka.api.TopicSession;
+import io.meridian.kafka.fetch.FetchOptions;
+import io.meridian.kafka.fetch.FetchPosition;
+import io.meridian.kafka.fetch.FetchedRecords;
+import io.meridian.kafka.fetch.RecordFetcher;
+import io.meridian.kafka.record.TopicRecord;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the committed records of partitions for one command, within a time limit. */
+final class CommittedRecords {
+    static final Reply.Failure UNAVAILABLE =
+            FailureKind.CLUSTERDOWN.failure("the records of the partition cannot be read now");
+
+    private static final Reply.Failure TOO_SLOW =
+            new Reply.Failure("ERR the partition has too few committed records in this range; ask for a shorter one");
+
+    private static final int FETCH_BYTES_MIN = 16 << 10;
+    private static final int FETCH_BYTES_MAX = 1 << 20;
+
+    private final TopicSession session;
+    private final RecordFetcher fetcher;
+    private final long deadlineNanos;
+
+    /** The offsets of a partition that may have committed records; empty if there is no such partition. */
+    record Bounds(long start, long end) {}
+
+    CommittedRecords(TopicSession session, long timeoutMillis) {
+        this.session = session;
+        this.fetcher = new RecordFetcher(session, wantedBytes -> wantedBytes);
+        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    }
+
+    List<Bounds> boundsOf(List<PartitionKey> partitions) {
+        List<ReadBounds.Wanted> wanted = partitions.stream()
+                .map(key -> new ReadBounds.Wanted(key.topic(), key.partition()))
+                .toList();
+        return session.read(new ReadBounds(wanted)).stream()
+                .map(found -> found.error() == TopicError.NONE
+                        ? new Bounds(found.partition().startOffset(), found.stableOffset())
+                        : new Bounds(0, 0))
+                .toList();
+    }
+
+    /** Visits the records from one offset up to but excluding another, until the visitor returns false. */
+    void visit(PartitionKey key, long from, long until, Predicate<TopicRecord> visitor) {
+        long offset = from;
+        // Most commands want few records, so the fetches start small.
+        for (int bytesMax = FETCH_BYTES_MIN; offset < until; bytesMax = Math.min(4 * bytesMax, FETCH_BYTES_MAX)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new CommandException(TOO_SLOW);
+            }
+            FetchedRecords fetched = fetcher.fetch(
+                            List.of(FetchPosition.of(key.topic(), key.partition(), offset)),
+                            new FetchOptions(0, 0, bytesMax, true),
+                            (int) Math.min(until - offset, Integer.MAX_VALUE))
+                    .getFirst();
+            for (TopicRecord record : fetched.records()) {
+                if (record.offset() >= until || !visitor.test(copyOf(record))) {
+                    return;
+                }
+            }
+            offset = nextOffset(key, offset, fetched);
+        }
+    }
+
+    /** A record that is a slice would keep its whole fetch in memory. */
+    private static TopicRecord copyOf(TopicRecord record) {
+        List<BatchBuilder.Header> headers = record.headers().stream()
+                .map(header -> new BatchBuilder.Header(header.name().copy(), copyOf(header.value())))
+                .toList();
+        return new TopicRecord(
+                record.offset(), record.timestamp(), copyOf(record.key()), copyOf(record.value()), headers);
+    }
+
+    private static @Nullable Bytes copyOf(@Nullable Bytes bytes) {
+        return bytes == null ? null : bytes.copy();
+    }
+
+    private long nextOffset(PartitionKey key, long offset, FetchedRecords fetched) {
+        return switch (fetched.error()) {
+            case NONE -> {
+                if (fetched.nextOffset() <= offset) {
+                    throw new CommandException(UNAVAILABLE);
+                }
+                yield fetched.nextOffset();
+            }
+            // Records or the topic were deleted meanwhile.
+            case OFFSET_OUT_OF_RANGE, UNKNOWN_TOPIC_OR_PARTITION -> {
+                long start = boundsOf(List.of(key)).getFirst().start();
+                yield start > offset ? start : Long.MAX_VALUE;
+            }
+            default -> throw new CommandException(UNAVAILABLE);
+        };
+    }
+}
