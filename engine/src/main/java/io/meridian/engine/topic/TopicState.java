@@ -203,6 +203,14 @@ public final class TopicState {
         }
     }
 
+    /** What counts against the disk quota. Compaction's copy does not, or freeing space would cost records. */
+    public long usedDiskBytes() {
+        return totals().diskBytes()
+                - tables.find(Segment.TABLE, STAGED_SEGMENT)
+                        .map(Segment::length)
+                        .orElse(0L);
+    }
+
     /** Refuses records beyond the database's disk quota. */
     public void requireDisk(long bytes) {
         long quota = limits.diskBytes();
@@ -210,11 +218,7 @@ public final class TopicState {
             return;
         }
         isShortOfDisk = true;
-        // Compaction's copy does not count, or freeing space would get producers refused.
-        long used = totals().diskBytes()
-                - tables.find(Segment.TABLE, STAGED_SEGMENT)
-                        .map(Segment::length)
-                        .orElse(0L);
+        long used = usedDiskBytes();
         if (used + bytes > quota) {
             throw TopicError.POLICY_VIOLATION.because("the topics use " + used
                     + " bytes of the database's disk quota of " + quota + "; delete records or lower a retention");

@@ -6,20 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.TopicReplicas.Stored;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.family.dump.ImportBatch;
 import io.meridian.engine.family.dump.MoveCommands;
 import io.meridian.engine.family.dump.MoveCommands.Step;
+import io.meridian.engine.family.dump.RestoreCommands;
+import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.keyspace.OutboundKeys;
+import io.meridian.engine.ordered.HiddenKeyspace;
+import io.meridian.engine.ordered.Key;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
+import io.meridian.engine.segment.BatchHeader;
+import io.meridian.engine.segment.Segment;
 import io.meridian.engine.testing.Answer;
+import io.meridian.engine.testing.CommandLine;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.topic.EnsureTopic;
+import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.admin.AdminOperations;
 import io.meridian.engine.topic.admin.Maintain;
 import io.meridian.engine.topic.model.CommandPolicy;
@@ -238,6 +248,53 @@ class ChangeFeedTest {
         }
 
         assertThat(group.records("changes", 0).getLast().offset()).isEqualTo(59);
+    }
+
+    @Test
+    void theCopyThatCompactionStagesCostsAFeedNoRecords() {
+        TestTopics topics = new TestTopics();
+        topics.limits = new TopicLimits(10, 1_000);
+        topics.redis.run("TOPIC.FEED ADD changes *").is(Reply.OK);
+        topics.redis.run("SET k v").is(Reply.OK);
+        topics.writeFiles();
+        Bytes copy = topics.batch("x".repeat(1_000)).build();
+        EntryContext at = new EntryContext(0, topics.redis.nowMillis(), 0);
+        TopicState state = TopicCommands.stateOf(topics.redis.state().keyspace(0, 0, at), topics.limits);
+        Segment staged =
+                state.write(Segment.empty(1, 0, 0), BatchHeader.of(copy), copy.slice(BatchHeader.BYTES, copy.length()));
+        state.tables().put(Segment.TABLE, TopicState.STAGED_SEGMENT, staged);
+        topics.redis.pass(20_000);
+
+        var _ = topics.run(new Maintain());
+
+        assertThat(topics.log("changes", 0).partition().startOffset()).isZero();
+    }
+
+    @Test
+    void aRestoreMakesNoRecordsAndItsFeedContinues() {
+        feed("*");
+        ByteWriter backup = new ByteWriter(256);
+        HiddenKeyspace rows = group.state.view(0, 0, group.millis, 0).hiddenKeys();
+        for (var row = rows.ceiling(Bytes.EMPTY);
+                row != null;
+                row = rows.ceiling(Key.ofBytes(row.key()).next().bytes())) {
+            ImportBatch.write(backup, HiddenKeyspace.NUMBER, List.of(row.key(), row.value()));
+        }
+        ImportBatch.write(backup, 0, CommandLine.split("SET restored 1"));
+        long commands = group.state.size(0) + 1;
+
+        var _ = group.write(
+                0,
+                List.of(
+                        group.line("SET replaced 1"),
+                        RestoreCommands.lockLine(1, 0, "us/0", Layout.first("us/0"), Bytes.EMPTY),
+                        RestoreCommands.flushLine(1),
+                        RestoreCommands.loadLine(1, 0, backup.toBytes()),
+                        RestoreCommands.unlockLine(1, commands),
+                        group.line("INCR restored")));
+
+        group.run("GET restored").is("2");
+        assertNext("restored= incrby");
     }
 
     @Test

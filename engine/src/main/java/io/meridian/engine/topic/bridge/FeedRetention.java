@@ -47,7 +47,7 @@ public final class FeedRetention implements TopicExtension {
 
     private static long excessBytes(TopicState state) {
         long quota = state.limits().diskBytes();
-        return quota == 0 ? 0 : state.totals().diskBytes() - quota;
+        return quota == 0 ? 0 : state.usedDiskBytes() - quota;
     }
 
     /** The end of the oldest segments that have this many bytes, but of none that was written after a time. */
