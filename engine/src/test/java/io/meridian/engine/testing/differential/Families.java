@@ -36,6 +36,6 @@ public final class Families {
 
     /** Whether a plain redis-server has a family's commands. */
     public static boolean isInRedis(Family family) {
-        return family != Family.JSON && family != Family.MERIDIAN && family != Family.QUEUE;
+        return family != Family.JSON && family != Family.MERIDIAN && family != Family.QUEUE && family != Family.TOPIC;
     }
 }
