@@ -50,7 +50,7 @@ final class CompactionModelTest {
     }
 
     static LongStream seeds() {
-        return Suite.seeds(2, 30);
+        return Suite.seeds(1, 30);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -195,6 +195,23 @@ final class CompactionTest {
     }
 
     @Test
+    void aQuotaThatFillsAgainAtOnceIsRelievedWithoutAnotherWrite() {
+        TestPartition partition = partition(LARGE, 0, NO_LAG, 100);
+        partition.topics.limits = new TopicLimits(10, 10_000);
+        partition.append("b=1");
+        partition.pass(MINUTE);
+
+        for (int round = 0; round < 2; round++) {
+            while (partition.log().partition().bytes() < 9_000) {
+                partition.append("a=" + "x".repeat(500));
+            }
+            partition.pass(round == 0 ? SECOND : MINUTE);
+            assertThat(partition.committed()).hasSize(2);
+        }
+        assertThat(partition.dueMillis()).isEqualTo(Alarms.NEVER);
+    }
+
+    @Test
     void aNewLeaderDiscardsTheStagedSegmentAndFinishesThePass() {
         TestPartition partition = dirtyPartition();
         beforeFirstSwap(partition, () -> {

@@ -91,11 +91,20 @@ public final class CompactionSchedule implements TopicExtension {
     /** Without this, refused producers would wait forever for segments that roll only when they are written to. */
     @Override
     public void onShortOfDisk(TopicState state) {
-        boolean isRecent = lastShortage(state)
-                .filter(millis -> state.nowMillis() - millis < SHORTAGE_MILLIS)
-                .isPresent();
-        if (!isRecent
-                && state.tables().first(CompactionTables.PROGRESS, Key.ROOT).isPresent()) {
+        if (state.tables().first(CompactionTables.PROGRESS, Key.ROOT).isPresent()) {
+            relieveShortage(state);
+        }
+    }
+
+    /** Has all partitions reviewed, now or after a pause. A refused write may leave no trace, so none is awaited. */
+    private static void relieveShortage(TopicState state) {
+        long dueMillis =
+                lastShortage(state).map(millis -> millis + SHORTAGE_MILLIS).orElse(0L);
+        if (dueMillis > state.nowMillis()) {
+            state.tables().put(CompactionTables.PENDING_SHORTAGE, Key.ROOT, true);
+            state.maintainBy(dueMillis);
+        } else {
+            state.tables().remove(CompactionTables.PENDING_SHORTAGE, Key.ROOT);
             state.tables().put(CompactionTables.SHORTAGE, Key.ROOT, state.nowMillis());
             state.reviews().addAll(Key.ROOT);
         }
@@ -111,6 +120,9 @@ public final class CompactionSchedule implements TopicExtension {
 
     @Override
     public void maintain(TopicState state) {
+        if (state.tables().find(CompactionTables.PENDING_SHORTAGE, Key.ROOT).isPresent()) {
+            relieveShortage(state);
+        }
         // Reminders get rarer, because thousands of databases may be waiting for their turn.
         state.tables()
                 .first(CompactionTables.DUE, Key.ROOT)

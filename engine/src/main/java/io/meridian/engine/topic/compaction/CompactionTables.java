@@ -22,5 +22,8 @@ final class CompactionTables {
     /** Has one row: when the database was last found short of disk quota. */
     static final Table<Long> SHORTAGE = Table.of(174, Long.class);
 
+    /** Has one row, if that has happened again too soon for another reaction. */
+    static final Table<Boolean> PENDING_SHORTAGE = Table.of(175, Boolean.class);
+
     private CompactionTables() {}
 }
