@@ -10,6 +10,7 @@ import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
+import io.meridian.server.testing.Operator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,20 +162,47 @@ class CompactionIT {
                     latest.putAll(produce(producer, 300 * round));
                     if (round == 1) {
                         String leader = cluster.awaitLeader("ap");
-                        Await.until("a segment is staged", () -> hasStagedSegment(cluster, leader));
+                        Await.until("a segment is staged", () -> hasStagedSegment(cluster, leader, "ap"));
                         cluster.kill(leader);
                     }
-                    Await.until("each key has one record", () -> {
-                        List<ConsumerRecord<String, String>> records = readAll(consumer);
-                        Map<String, Long> read = new HashMap<>();
-                        records.forEach(record -> read.put(record.key(), record.offset()));
-                        assertThat(read).isEqualTo(latest);
-                        return records.size() == latest.size();
-                    });
+                    awaitOneRecordPerKey(consumer, latest);
                 }
             }
-            Await.until("nothing is staged", () -> !hasStagedSegment(cluster, "eu-1"));
+            Await.until("nothing is staged", () -> !hasStagedSegment(cluster, "eu-1", "ap"));
         }
+    }
+
+    @Test
+    void theNewGroupFinishesAPassThatAMoveHasInterrupted() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""))
+                .with("  compaction-bytes-per-second: 2MiB");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            KafkaFixture.awaitTopics(cluster, "ap-1");
+            KafkaClients clients = KafkaClients.of(cluster, "ap-1");
+            create(clients, EAGER);
+            try (KafkaProducer<String, String> producer = clients.producer();
+                    KafkaConsumer<String, String> consumer = consumerOf(clients)) {
+                Map<String, Long> latest = produce(producer, 0);
+                Await.until("a segment is staged", () -> hasStagedSegment(cluster, "ap-1", "ap"));
+
+                operator.runUntilDone("ap-1", "move-database?pause-ms=10000&name=default&to=eu/0&run=1");
+
+                awaitOneRecordPerKey(consumer, latest);
+            }
+            Await.until("nothing is staged", () -> !hasStagedSegment(cluster, "eu-1", "eu"));
+        }
+    }
+
+    /** Reads the partition again and again. Each time, it must have the latest record of every key. */
+    private void awaitOneRecordPerKey(KafkaConsumer<String, String> consumer, Map<String, Long> latest) {
+        Await.until("each key has one record", () -> {
+            List<ConsumerRecord<String, String>> records = readAll(consumer);
+            Map<String, Long> read = new HashMap<>();
+            records.forEach(record -> read.put(record.key(), record.offset()));
+            assertThat(read).isEqualTo(latest);
+            return records.size() == latest.size();
+        });
     }
 
     /** Writes each of 500 keys twice, and returns their latest offsets. */
@@ -191,8 +219,8 @@ class CompactionIT {
         return offsets;
     }
 
-    private static boolean hasStagedSegment(LocalCluster cluster, String node) {
-        return cluster.replica(node, "ap")
+    private static boolean hasStagedSegment(LocalCluster cluster, String node, String home) {
+        return cluster.replica(node, home)
                 .tryCompute(
                         0,
                         keys -> TopicCommands.stateOf(keys, TopicLimits.DEFAULT)
