@@ -3,37 +3,33 @@ package io.meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.Bytes;
-import io.meridian.engine.segment.BatchBuilder;
-import io.meridian.engine.segment.BatchHeader;
-import io.meridian.engine.segment.Segment;
-import io.meridian.engine.segment.SegmentReader;
-import io.meridian.engine.topic.Append;
-import io.meridian.engine.topic.ReadPartitions;
-import io.meridian.engine.topic.model.Topic;
-import io.meridian.kafka.api.TopicSession;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ClusterPlan;
 import io.meridian.server.testing.LocalCluster;
 import io.meridian.server.testing.Operator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads and an operator's commands, while replicas lack segments. */
+/** Java's clients and an operator, while replicas lack segments. */
 @Tag("long")
 final class NewReplicaIT {
     private static final TopicPartition PARTITION = new TopicPartition("clicks", 0);
@@ -47,7 +43,7 @@ final class NewReplicaIT {
     Path folder;
 
     @Test
-    void aLearnerThatInstallsASnapshotServesReadsAtOnceAndTakesOverOnlyWithAllSegments() throws Exception {
+    void aNewLearnerServesConsumersAtOnceAndTakesOverOnlyWithAllSegments() throws Exception {
         ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("us", "eu"), 1, 0, ""));
         try (LocalCluster cluster = LocalCluster.start(plan, folder);
                 Operator operator = new Operator(cluster)) {
@@ -60,17 +56,19 @@ final class NewReplicaIT {
             produce(cluster, 7, 9);
 
             awaitText(operator, "doctor", "segments-missing");
-            assertReads(cluster, "eu-1", 0, 9);
+            assertThat(consume(cluster, "eu-1", 9))
+                    .isEqualTo(IntStream.range(0, 9).boxed().toList());
             awaitText(operator, "topology", "repairing");
             String switchover = "switch-over?group=us/0&to=eu";
             awaitText(operator, switchover, "has all segments of topics: node eu-1 lacks");
 
             cluster.stop("eu-1");
-            cluster.editConfiguration("eu-1", text -> text);
+            cluster.editConfiguration("eu-1", text -> text.replace(SLOW_REPAIR, ""));
             cluster.start("eu-1");
             operator.runUntilDone("us-1", switchover);
             cluster.stop("us-1");
-            assertReads(cluster, "eu-1", 0, 9);
+            assertThat(consume(cluster, "eu-1", 9))
+                    .isEqualTo(IntStream.range(0, 9).boxed().toList());
         }
     }
 
@@ -81,10 +79,13 @@ final class NewReplicaIT {
             createTopic(cluster);
             operator.runUntilDone("us-1", "demote?name=us-2");
             produce(cluster, 0, 2);
-            Await.until("both nodes have the file", () -> segmentFiles().size() == 2);
+            Await.until(
+                    "both nodes have the records",
+                    () -> consume(cluster, "us-2", 2).size() == 2
+                            && segmentFiles().size() == 2);
             List<Path> first = segmentFiles();
             produce(cluster, 2, 3);
-            assertReads(cluster, "us-2", 2, 3);
+            compactLog(cluster);
             for (Path file : first) {
                 Files.delete(file);
             }
@@ -99,7 +100,7 @@ final class NewReplicaIT {
                         .get();
             }
             operator.runUntilDone("us-1", "remove-node?name=us-2");
-            assertReads(cluster, "us-1", 2, 3);
+            assertThat(consume(cluster, "us-1", 1)).containsExactly(2);
         }
     }
 
@@ -128,50 +129,32 @@ final class NewReplicaIT {
         }
     }
 
-    private static void produce(LocalCluster cluster, int from, int to) {
-        for (int i = from; i < to; i++) {
-            Bytes batch = new BatchBuilder(System.currentTimeMillis())
-                    .add(null, Bytes.of("<" + i + ">" + PADDING), List.of())
-                    .build();
-            Append append = new Append(List.of(new Append.Batch(
-                    PARTITION.topic(), 0, batch, true, BatchHeader.of(batch).maxTimestamp())));
-            assertThat(HandlerPort.inSession(cluster, "us-1", session -> session.write(append))
-                            .join()
-                            .getFirst()
-                            .refusal())
-                    .isEmpty();
+    private static void produce(LocalCluster cluster, int from, int to) throws Exception {
+        try (KafkaProducer<String, String> producer = KafkaClients.of(cluster, "us-1")
+                .with("enable.idempotence", false)
+                .producer()) {
+            for (int i = from; i < to; i++) {
+                producer.send(new ProducerRecord<>(PARTITION.topic(), Integer.toString(i), PADDING))
+                        .get();
+            }
         }
     }
 
-    /** Reads each record of a range of offsets, as a fetch on the node does. */
-    private static void assertReads(LocalCluster cluster, String node, int from, int to) {
-        KafkaFixture.awaitTopics(cluster, node);
-        for (int i = from; i < to; i++) {
-            long offset = i;
-            String[] batch = {""};
-            Await.until(node + " has offset " + offset, () -> {
-                batch[0] = HandlerPort.inSession(cluster, node, session -> read(session, offset))
-                        .exceptionally(_ -> "")
-                        .join();
-                return !batch[0].isEmpty();
+    /** Returns the keys of the first records, each of which must be its offset. */
+    private static List<Integer> consume(LocalCluster cluster, String node, int count) {
+        List<Integer> keys = new ArrayList<>();
+        try (KafkaConsumer<String, String> consumer =
+                KafkaClients.of(cluster, node).consumer()) {
+            consumer.assign(List.of(PARTITION));
+            Await.until(() -> count + " records are read; so far: " + keys, () -> {
+                consumer.poll(Duration.ofMillis(200)).forEach(record -> {
+                    assertThat(record.key()).isEqualTo(Long.toString(record.offset()));
+                    keys.add(Integer.valueOf(record.key()));
+                });
+                return keys.size() >= count;
             });
-            assertThat(batch[0]).contains("<" + offset + ">" + PADDING);
         }
-    }
-
-    private static String read(TopicSession session, long offset) {
-        var position = new ReadPartitions.Position(Topic.Ref.of(PARTITION.topic()), 0, offset);
-        Segment segment = session.read(new ReadPartitions(List.of(position)))
-                .getFirst()
-                .segments()
-                .getFirst();
-        try {
-            return session.segments()
-                    .read(session.locate(segment), new SegmentReader.Range(offset, Long.MAX_VALUE, 1, true))
-                    .toString();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return keys;
     }
 
     /** Takes two snapshots, because the log is retained back to the last but one. */

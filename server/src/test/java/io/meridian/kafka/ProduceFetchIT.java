@@ -17,8 +17,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Produces and consumes with real clients. */
 class ProduceFetchIT {
@@ -67,6 +70,54 @@ class ProduceFetchIT {
                         .kcat("", "-C", "-t", topic, "-e", "-q", "-X", "fetch.wait.max.ms=20")
                         .output())
                 .isEqualTo("one\ntwo\n");
+    }
+
+    @Test
+    void kafkaPythonProducesAndConsumes() {
+        kafka.clients().runPython("kafka", "records_kafka.py", 1);
+    }
+
+    @Test
+    void confluentKafkaProducesAndConsumesInEveryCodec() {
+        kafka.clients().runPython("confluent_kafka", "records_confluent_kafka.py", 1);
+    }
+
+    @Test
+    void kafkajsProducesAndConsumes() {
+        kafka.clients().runNode("kafka-records.mjs", 2);
+    }
+
+    @Test
+    @Tag("long")
+    void kcatResumesWhereItsGroupHasStopped() {
+        String topic = unique("kcat");
+        for (String line : List.of("one\n", "two\n")) {
+            var _ = kafka.clients().kcat(line, "-P", "-t", topic);
+            assertThat(kafka.clients()
+                            .kcat("", "-G", topic, "-e", "-q", "-X", "auto.offset.reset=earliest", topic)
+                            .output())
+                    .isEqualTo(line);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(strings = {"classic", "consumer"})
+    void aJavaGroupResumesWhereItHasStopped(String protocol) throws Exception {
+        String topic = unique("grouped");
+        KafkaClients members = kafka.clients().with("group.id", topic).with("group.protocol", protocol);
+        try (KafkaProducer<String, String> producer = kafka.clients().producer()) {
+            for (String value : List.of("one", "two")) {
+                var _ = producer.send(new ProducerRecord<>(topic, value)).get();
+                try (KafkaConsumer<String, String> consumer = members.consumer()) {
+                    consumer.subscribe(List.of(topic));
+                    assertThat(poll(consumer, 1))
+                            .extracting(ConsumerRecord::value)
+                            .containsExactly(value);
+                    consumer.commitSync();
+                }
+            }
+        }
     }
 
     /** Polls until at least this many records have arrived. */

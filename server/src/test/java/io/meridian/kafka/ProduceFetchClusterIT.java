@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import static io.meridian.kafka.RawPartition.batchAt;
+import static io.meridian.kafka.RawPartition.offsetsOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.topic.RaiseEpoch;
+import io.meridian.kafka.fetch.OffsetLookup;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.ClusterPlan;
+import io.meridian.server.testing.LocalCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Producers and consumers in other regions, under quotas and rights, and while leaders change. */
+@Tag("long")
+class ProduceFetchClusterIT {
+    @TempDir
+    Path folder;
+
+    private LocalCluster start(ClusterPlan base) throws Exception {
+        LocalCluster cluster = LocalCluster.start(KafkaFixture.plan(base), folder);
+        base.nodes().forEach(node -> KafkaFixture.awaitTopics(cluster, node));
+        return cluster;
+    }
+
+    private LocalCluster startWithQuota(String setting) throws Exception {
+        LocalCluster cluster = LocalCluster.start(KafkaFixture.plan(ClusterPlan.oneRegion(1)), folder, List.of());
+        cluster.editConfiguration(
+                "us-1", yaml -> yaml.replace("    home: us\n", "    home: us\n    " + setting + "\n"));
+        cluster.ensureRunning("us-1");
+        KafkaFixture.awaitTopics(cluster, "us-1");
+        return cluster;
+    }
+
+    @Test
+    void aRegionThatLagsOrIsCutOffNeverResetsAConsumer() throws Exception {
+        try (LocalCluster cluster = start(new ClusterPlan(List.of("ap", "eu"), 1, 0, ""));
+                RawKafka near = KafkaClients.of(cluster, "ap-1").raw();
+                RawKafka far = KafkaClients.of(cluster, "eu-1").raw()) {
+            cluster.roundTripMillis(600);
+            RawPartition home = RawPartition.create(near, Map.of("retention.ms", "-1"));
+            RawPartition remote = home.through(far);
+            assertThat(offsetsOf(remote.fetch(0))).isEmpty();
+            var _ = home.produce(batchAt(1, 2));
+            assertThat(offsetsOf(remote.fetch(1))).containsExactly(0L, 1L);
+            var _ = home.produce(batchAt(3));
+            assertThat(remote.endOffset()).isEqualTo(3);
+            assertThat(remote.produce(batchAt(4)).baseOffset()).isEqualTo(3);
+            assertThat(remote.fetch(5).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+            assertThat(KafkaClients.of(cluster, "eu-1")
+                            .kcat("", "-C", "-t", home.topic(), "-e", "-q", "-f", "%o")
+                            .output())
+                    .isEqualTo("0123");
+
+            cluster.cut("ap", "eu");
+            var _ = home.produce(batchAt(5));
+            RawPartition later = RawPartition.create(near, Map.of()).through(far);
+
+            assertThat(remote.listOffset(OffsetLookup.EARLIEST).offset()).isZero();
+            assertThat(offsetsOf(remote.fetch(0))).hasSize(4);
+            assertThat(remote.fetch(5).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            assertThat(later.fetch(0).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        }
+    }
+
+    @Test
+    void anIdempotentProducerKeepsItsOrderWhileLeadersCrash() throws Exception {
+        try (LocalCluster cluster = start(ClusterPlan.oneRegion(3))) {
+            KafkaClients clients = new KafkaClients(
+                    cluster.plan().nodes().stream().map(cluster::kafka).collect(Collectors.joining(",")), Map.of());
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            try (KafkaProducer<String, String> producer =
+                    clients.with("batch.size", 200).producer()) {
+                for (int round = 0; round < 3; round++) {
+                    for (int i = 0; i < 5_000; i++) {
+                        sent.add(producer.send(new ProducerRecord<>("t", Integer.toString(sent.size()))));
+                    }
+                    var _ = sent.get(sent.size() - 4_900).get();
+                    String leader = cluster.awaitLeader("us");
+                    cluster.kill(leader);
+                    producer.flush();
+                    cluster.ensureRunning(leader);
+                }
+            }
+            try (KafkaConsumer<String, String> consumer = clients.consumer()) {
+                consumer.assign(List.of(new TopicPartition("t", 0)));
+                List<ConsumerRecord<String, String>> records = ProduceFetchIT.poll(consumer, sent.size());
+                assertThat(consumer.endOffsets(consumer.assignment()).values()).containsExactly((long) sent.size());
+                for (int i = 0; i < sent.size(); i++) {
+                    assertThat(sent.get(i).get().offset()).isEqualTo(i);
+                    assertThat(records.get(i).value()).isEqualTo(Integer.toString(i));
+                }
+            }
+        }
+    }
+
+    @Test
+    void onlyAFetchThatFindsRecordsCountsTowardsTheDailyQuota() throws Exception {
+        try (LocalCluster cluster = startWithQuota("commands-per-day: 20");
+                RawKafka raw = KafkaClients.of(cluster, "us-1").raw()) {
+            RawPartition partition = RawPartition.create(raw, Map.of("retention.ms", "-1"));
+            for (int i = 0; i < 100; i++) {
+                assertThat(offsetsOf(partition.fetch(partition.fetchRequest(0).setMaxWaitMs(2))))
+                        .isEmpty();
+            }
+            assertThat(partition.produce(batchAt(1)).baseOffset()).isZero();
+
+            assertThat(IntStream.range(0, 30)
+                            .mapToObj(_ -> Errors.forCode(partition.fetch(0).errorCode()))
+                            .toList())
+                    .startsWith(Collections.nCopies(15, Errors.NONE).toArray(Errors[]::new))
+                    .endsWith(Errors.POLICY_VIOLATION);
+        }
+    }
+
+    @Test
+    void aWaitingFetchNoticesThatItsUserHasLostTheRight() throws Exception {
+        try (LocalCluster cluster = start(ClusterPlan.oneRegion(1));
+                Client redis = cluster.client("us-1");
+                RawKafka raw = KafkaClients.of(cluster, "us-1").raw();
+                RawKafka other = KafkaClients.of(cluster, "us-1").raw()) {
+            RawPartition producer = RawPartition.create(raw, Map.of());
+            RequestHeader waiting = other.send(producer.fetchRequest(0).setMaxWaitMs(600_000), 12);
+
+            assertThat(redis.run("ACL SETUSER default resetkeys %W~topic:" + producer.topic()))
+                    .isEqualTo("OK");
+            assertThat(producer.produce(batchAt(1)).baseOffset()).isZero();
+
+            assertThat(producer.through(other).fetched(waiting).errorCode())
+                    .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            RawPartition forbidden = new RawPartition(raw, "absent", 0);
+            assertThat(List.of(
+                            forbidden.produce(batchAt(1)).errorCode(),
+                            forbidden.fetch(0).errorCode(),
+                            forbidden.listOffset(0).errorCode()))
+                    .containsOnly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        }
+    }
+
+    @Test
+    void aConsumerOfAnOlderLeaderEpochIsFencedBeforeItIsOutOfRange() throws Exception {
+        try (LocalCluster cluster = start(ClusterPlan.oneRegion(1));
+                RawKafka raw = KafkaClients.of(cluster, "us-1").raw()) {
+            RawPartition partition = RawPartition.create(raw, Map.of());
+            var _ = HandlerPort.inSession(cluster, "us-1", session -> session.write(new RaiseEpoch()))
+                    .join();
+            FetchRequestData outdated = partition.fetchRequest(9);
+            outdated.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(0);
+
+            assertThat(partition.fetch(outdated).errorCode()).isEqualTo(Errors.FENCED_LEADER_EPOCH.code());
+            assertThat(partition.listOffset(OffsetLookup.LATEST).leaderEpoch()).isPositive();
+        }
+    }
+}
