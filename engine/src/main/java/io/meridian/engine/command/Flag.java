@@ -91,6 +91,8 @@ public enum Flag {
      * error that is known beforehand. Its parser returns a {@link Command.Essential}.
      */
     ESSENTIAL,
+    /** Counts neither towards a database's command quotas nor as usage. The time budget still applies. */
+    UNMETERED,
     /** An internal command between nodes; to clients it is an unknown command. */
     FROM_NODES;
 

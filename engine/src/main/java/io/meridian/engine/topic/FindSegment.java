@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Looks for a partition's first segment that ends after an offset, and has a timestamp of at least {@code millis}. */
 public record FindSegment(Topic.Id topic, int partition, long fromOffset, long millis)
-        implements TopicOperation.Read<FindSegment.Result> {
+        implements TopicOperation.Poll<FindSegment.Result> {
     private static final int SEGMENTS_MAX = 256;
 
     /**

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds the segments from which a consumer reads next. The result has an item for each position. */
-public record ReadPartitions(List<Position> positions) implements TopicOperation.Read<List<ReadPartitions.Result>> {
+public record ReadPartitions(List<Position> positions) implements TopicOperation.Poll<List<ReadPartitions.Result>> {
     /** More than one, so that a fetch does not end early at the end of a segment. */
     private static final int SEGMENTS_MAX = 2;
 

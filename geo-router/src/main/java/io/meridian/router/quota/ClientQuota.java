@@ -152,7 +152,7 @@ public final class ClientQuota {
             }
         }
         limits.checkSize(line);
-        return limits.isLimited() && isBeforeSlot(limits);
+        return limits.isLimited() && !command.has(Flag.UNMETERED) && isBeforeSlot(limits);
     }
 
     /**

@@ -95,7 +95,9 @@ public final class CommandRecorder {
      */
     public void recordCommand(Command command, Args args, int number) {
         counters.ran(command.spec());
-        quota.traffic().ran(command);
+        if (!command.spec().has(Flag.UNMETERED)) {
+            quota.traffic().ran(command);
+        }
         timing.count(command.spec());
         if (monitors.isAny()) {
             monitors.record(clientState, number, command.spec(), args);

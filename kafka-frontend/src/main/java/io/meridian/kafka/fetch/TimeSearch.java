@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Searches a range of a partition by timestamp: first for a segment, then for a batch, then for a record. Timestamps
- * need not rise with the offsets. Its queries are free, because the request has been counted.
+ * need not rise with the offsets.
  */
 record TimeSearch(TopicSession session, Topic.Id topic, int partition, long startOffset, long endOffset) {
     /** How often a search goes on after retention or compaction has removed the segment that it was reading. */

@@ -8,6 +8,7 @@ import static io.meridian.engine.command.Flag.NOSCRIPT;
 import static io.meridian.engine.command.Flag.NO_MULTI;
 import static io.meridian.engine.command.Flag.REMOVES;
 import static io.meridian.engine.command.Flag.SECRETS;
+import static io.meridian.engine.command.Flag.UNMETERED;
 import static io.meridian.engine.command.Flag.USES_HIDDEN_KEYS;
 import static io.meridian.engine.command.KeySpec.NONE;
 
@@ -37,10 +38,13 @@ public record OperationCommands(String subject) {
     private static final int WRITE_ARITY = 5;
     private static final Flag[] INTERNAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS};
     private static final Flag[] REMOVAL = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS, REMOVES};
+    private static final Flag[] POLLING = {FROM_NODES, ADMIN, NOSCRIPT, NO_MULTI, SECRETS, USES_HIDDEN_KEYS, UNMETERED};
 
     /** The last word of a subcommand. */
     public enum Kind {
         READ,
+        /** A read that is not metered. */
+        POLL,
         WRITE,
         /** A write that is accepted on a full disk. */
         REMOVE
@@ -54,6 +58,12 @@ public record OperationCommands(String subject) {
                         MERIDIAN.write(nameOf(Kind.REMOVE), WRITE_ARITY, NONE, SINCE, write, REMOVAL))
                 .map(command -> command.atLevel(FeatureLevels.LEVEL_3))
                 .toList();
+    }
+
+    /** Declares {@link Kind#POLL}, for a subject whose clients wait by asking repeatedly. */
+    public Command declarePoll(int arity, Command.Parser<Command.Query> read) {
+        return MERIDIAN.read(nameOf(Kind.POLL), arity, NONE, SINCE, read, POLLING)
+                .atLevel(FeatureLevels.LEVEL_3);
     }
 
     private String nameOf(Kind kind) {

@@ -18,13 +18,17 @@ import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.group.CoordinatorOperations;
 import io.meridian.engine.topic.model.TopicLimits;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The internal commands that carry a {@link TopicOperation} to a database's main group. Clients cannot call them. */
 public final class TopicCommands {
     private static final OperationCommands COMMANDS = new OperationCommands("TOPIC");
     private static final Codec<TopicLimits> LIMITS = Codec.of(TopicLimits.class);
 
-    public static final List<Command> ALL = COMMANDS.declare(5, TopicCommands::read, TopicCommands::write);
+    public static final List<Command> ALL = Stream.concat(
+                    COMMANDS.declare(5, TopicCommands::read, TopicCommands::write).stream(),
+                    Stream.of(COMMANDS.declarePoll(5, TopicCommands::read)))
+            .toList();
 
     private TopicCommands() {}
 
@@ -32,6 +36,7 @@ public final class TopicCommands {
     public static Args lineOf(TopicOperation<?> operation, TopicLimits limits) {
         Kind kind =
                 switch (operation) {
+                    case TopicOperation.Poll<?> _ -> Kind.POLL;
                     case TopicOperation.Read<?> _ -> Kind.READ;
                     case TopicOperation.Removal<?> _ -> Kind.REMOVE;
                     default -> Kind.WRITE;
