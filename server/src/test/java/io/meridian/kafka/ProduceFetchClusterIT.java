@@ -13,6 +13,7 @@ import io.meridian.server.testing.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +132,36 @@ class ProduceFetchClusterIT {
                             .toList())
                     .startsWith(Collections.nCopies(15, Errors.NONE).toArray(Errors[]::new))
                     .endsWith(Errors.POLICY_VIOLATION);
+        }
+    }
+
+    @Test
+    void noPipelinedBatchOvertakesOneThatTheRateLimitHasRefused() throws Exception {
+        List<RawKafka> connections = new ArrayList<>();
+        try (LocalCluster cluster = startWithQuota("commands-per-second: 5")) {
+            IntStream.range(0, 8)
+                    .forEach(_ ->
+                            connections.add(KafkaClients.of(cluster, "us-1").raw()));
+            RawPartition partition = RawPartition.create(connections.getFirst(), Map.of("retention.ms", "-1"));
+            Map<RawKafka, List<RequestHeader>> sent = new HashMap<>();
+            for (int millis = 1; millis <= 10; millis++) {
+                ProduceRequestData request = partition.produceRequest(batchAt(millis));
+                connections.forEach(
+                        raw -> sent.computeIfAbsent(raw, _ -> new ArrayList<>()).add(raw.send(request, 11)));
+            }
+
+            // For each connection, + for a stored batch and - for a refused one.
+            List<String> outcomes = connections.stream()
+                    .map(raw -> sent.getOrDefault(raw, List.of()).stream()
+                            .map(request ->
+                                    partition.through(raw).produced(request).errorCode() == 0 ? "+" : "-")
+                            .collect(Collectors.joining()))
+                    .toList();
+            assertThat(outcomes)
+                    .anyMatch(outcome -> outcome.contains("-"))
+                    .noneMatch(outcome -> outcome.contains("-+"));
+        } finally {
+            connections.forEach(RawKafka::close);
         }
     }
 
