@@ -23,6 +23,12 @@ import java.util.Optional;
  * new feature level. Thread-safe.
  */
 public abstract class Codec<T> {
+    /** A value that may be large, and can tell its size so that its buffer need not grow. */
+    public interface Sized {
+        /** About the length of its encoding, and preferably no less. */
+        int encodedBytesHint();
+    }
+
     Codec() {}
 
     @SuppressWarnings("unchecked") // The codec is built from this class.
@@ -38,7 +44,7 @@ public abstract class Codec<T> {
     }
 
     public final Bytes encode(T value) {
-        ByteWriter out = new ByteWriter(64);
+        ByteWriter out = new ByteWriter(value instanceof Sized sized ? sized.encodedBytesHint() : 64);
         write(out, value);
         return out.toBytes();
     }

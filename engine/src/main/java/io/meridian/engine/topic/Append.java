@@ -3,6 +3,7 @@ package io.meridian.engine.topic;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.codec.Codec;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.Producer;
 import io.meridian.engine.topic.model.ProducerEpoch;
@@ -17,7 +18,11 @@ import java.util.Optional;
  *
  * @param transactionalId which the producer of any transactional batch must own; empty if there is none
  */
-public record Append(List<Batch> batches, String transactionalId) implements TopicOperation.Write<List<Append.Result>> {
+public record Append(List<Batch> batches, String transactionalId)
+        implements TopicOperation.Write<List<Append.Result>>, Codec.Sized {
+    /** More than the numbers and lengths of a batch, or of the operation itself, take. */
+    private static final int FIELDS_BYTES = 32;
+
     public Append(List<Batch> batches) {
         this(batches, "");
     }
@@ -37,6 +42,15 @@ public record Append(List<Batch> batches, String transactionalId) implements Top
         public static Result of(TopicError.Refusal refusal) {
             return new Result(Optional.of(refusal), -1, BatchHeader.NO_TIMESTAMP, -1);
         }
+    }
+
+    @Override
+    public int encodedBytesHint() {
+        return FIELDS_BYTES
+                + transactionalId.length()
+                + batches.stream()
+                        .mapToInt(batch -> FIELDS_BYTES + batch.topic.length() + batch.bytes.length())
+                        .sum();
     }
 
     @Override
