@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The uncompressed bytes of a batch's records. Those of a compressed batch pass through a small window. */
 final class RecordInput implements AutoCloseable {
     private static final int WINDOW_BYTES = 16 * 1024;
+    private static final int YIELD_BYTES = 1 << 20;
 
     // Null if the window is the batch itself.
     private final @Nullable InputStream source;
@@ -123,14 +124,21 @@ final class RecordInput implements AutoCloseable {
         return end > 0;
     }
 
+    // Only a platform thread's yield is a mere hint, which is what this check warns of.
+    @SuppressWarnings("ThreadPriorityCheck")
     @Override
     public void close() {
+        if (source == null) {
+            return;
+        }
         try {
-            if (source != null) {
-                source.close();
-            }
+            source.close();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
+        }
+        // Virtual threads are not preempted. Yielding only here leaves at most one open decompressor for each carrier.
+        if (position() > YIELD_BYTES && Thread.currentThread().isVirtual()) {
+            Thread.yield();
         }
     }
 }
