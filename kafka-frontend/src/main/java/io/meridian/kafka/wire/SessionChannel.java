@@ -51,6 +51,9 @@ final class SessionChannel implements CommandChannel {
         private final Consistency level;
         private final ReplySink sink;
 
+        // Null unless a quota or the time budget has refused the command.
+        private Reply.@Nullable Failure refusal;
+
         Offer(Args line, Consistency level, ReplySink sink) {
             this.line = line;
             this.level = level;
@@ -65,6 +68,7 @@ final class SessionChannel implements CommandChannel {
             if (reply instanceof Reply.Failure failure
                     && (failure.kind() == FailureKind.BUSY || RouterErrors.isDailyLimit(failure))) {
                 throttleMillis.addAndGet(THROTTLE_MILLIS_MAX);
+                refusal = failure;
             }
             session.access().ifPresent(SessionChannel.this::access);
             sink.reply(reply);
@@ -124,6 +128,10 @@ final class SessionChannel implements CommandChannel {
                     waiting.addFirst(next);
                     return;
                 }
+                if (next.refusal != null) {
+                    // The commands that were queued behind a refused one must not overtake it.
+                    failWaiting(next.refusal);
+                }
             }
         } finally {
             isOffering = false;
@@ -160,9 +168,13 @@ final class SessionChannel implements CommandChannel {
     /** Fails all commands, because a closed session answers no read. */
     void close() {
         isClosed = true;
-        for (Offer next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.sink.reply(NOT_RUN);
-        }
+        failWaiting(NOT_RUN);
         List.copyOf(unanswered).forEach(offer -> offer.reply(UNANSWERED));
+    }
+
+    private void failWaiting(Reply.Failure failure) {
+        for (Offer next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.sink.reply(failure);
+        }
     }
 }
