@@ -23,6 +23,7 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
@@ -49,7 +50,7 @@ final class Exchange implements KafkaCall {
     private final PortContext port;
     private final Peer peer;
     private final FrameReader.Frame frame;
-    private final String user;
+    private final Optional<Access> access;
     private final int database;
     private final AtomicLong parsedBytes = new AtomicLong();
     private final AtomicLong responseBytes = new AtomicLong();
@@ -82,7 +83,7 @@ final class Exchange implements KafkaCall {
         this.port = port;
         this.peer = peer;
         this.frame = frame;
-        this.user = access.map(Access::user).orElse(KafkaPrincipal.ANONYMOUS.getName());
+        this.access = access;
         this.database = access.map(Access::databaseId).orElse(0);
     }
 
@@ -117,7 +118,8 @@ final class Exchange implements KafkaCall {
                 peer.id(),
                 peer.address().getAddress(),
                 Optional.of(peer.address().getPort()),
-                new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
+                new KafkaPrincipal(
+                        KafkaPrincipal.USER_TYPE, access.map(Access::user).orElse(KafkaPrincipal.ANONYMOUS.getName())),
                 LISTENER,
                 peer.protocol(),
                 ClientInformation.EMPTY,
@@ -178,7 +180,10 @@ final class Exchange implements KafkaCall {
 
     private Outcome respond(int correlationId, ApiMessage body, short version) {
         AbstractResponse wrapped = Responses.wrap(body, version);
-        port.counts().answered(wrapped.apiKey(), wrapped.errorCounts().keySet());
+        Set<Errors> errors = wrapped.errorCounts().keySet();
+        port.counts().answered(wrapped.apiKey(), errors);
+        access.ifPresent(caller -> DenialAudit.record(
+                port.node().router().counters().audit(), caller, peer.address(), wrapped.apiKey(), errors));
         int throttleMillis =
                 wrapped.shouldClientThrottle(version) ? peer.throttleMillis().getAsInt() : 0;
         if (throttleMillis > 0) {
