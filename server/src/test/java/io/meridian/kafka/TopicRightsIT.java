@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import static io.meridian.kafka.SaslUser.SHA_256;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.testing.Await;
+import io.meridian.server.testing.Client;
+import io.meridian.server.testing.Tenants;
+import io.meridian.server.testing.Tenants.Tenant;
+import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What ACL rules allow Kafka clients. */
+@Tag("long")
+class TopicRightsIT {
+    @RegisterExtension
+    final KafkaFixture kafka = new KafkaFixture();
+
+    private Tenant tenant;
+    private Client redis;
+
+    @BeforeEach
+    void createTopics() {
+        tenant = kafka.newTenant();
+        redis = new Tenants(kafka.cluster()).client(KafkaFixture.NODE, tenant);
+        assertThat(List.of("shop.orders", "secrets")).allMatch(probe(SaslUser.of(tenant))::produces);
+    }
+
+    @AfterEach
+    void disconnect() {
+        redis.close();
+    }
+
+    private RightsProbe probe(SaslUser user) {
+        return new RightsProbe(user.on(kafka.clients(), SHA_256));
+    }
+
+    private SaslUser userWith(String rules) {
+        assertThat(redis.run("ACL SETUSER app reset on >secret " + rules)).isEqualTo("OK");
+        return new SaslUser(tenant.name() + "/app", "secret");
+    }
+
+    @Test
+    void theReadOnlyUserConsumesAndCommitsButChangesNothing() throws Exception {
+        RightsProbe reader = probe(new SaslUser(tenant.name(), tenant.readOnlyToken()));
+        assertThat(reader.consumes("secrets", "readers")).isTrue();
+        assertThat(reader.produces("secrets")).isFalse();
+        assertThat(reader.transacts("id", "secrets")).isFalse();
+        assertThat(reader.creates("new")).isFalse();
+        assertThat(reader.deletes("secrets")).isFalse();
+        assertThat(reader.deletesGroup("readers")).isFalse();
+        assertThat(new RightsProbe(new SaslUser(tenant.name(), tenant.queueReaderToken())
+                                .on(kafka.clients(), SaslUser.PLAIN))
+                        .topics())
+                .isEmpty();
+    }
+
+    @Test
+    void aProducerIsLimitedToItsPrefixAndItsTransactionalIds() throws Exception {
+        RightsProbe producer = probe(userWith("%W~topic:shop.* %W~transaction:shop-* %R~group:* +@all"));
+        assertThat(producer.produces("shop.orders")).isTrue();
+        assertThat(producer.produces("shop.created-on-demand")).isTrue();
+        assertThat(producer.produces("secrets")).isFalse();
+        assertThat(producer.transacts("shop-1", "shop.orders")).isTrue();
+        assertThat(producer.transacts("other", "shop.orders")).isFalse();
+        assertThat(producer.consumes("shop.orders", "any")).isFalse();
+        assertThat(producer.deletes("shop.orders")).isFalse();
+        assertThat(producer.topics()).containsExactlyInAnyOrder("shop.orders", "shop.created-on-demand");
+    }
+
+    @Test
+    void aConsumerIsLimitedToItsTopicAndItsGroups() {
+        RightsProbe consumer = probe(userWith("~topic:shop.orders ~group:billing-* +xrange"));
+        assertThat(consumer.consumes("shop.orders", "billing-1")).isTrue();
+        assertThat(consumer.consumes("shop.orders", "other")).isFalse();
+        assertThat(consumer.consumes("secrets", "billing-2")).isFalse();
+        assertThat(consumer.produces("shop.orders")).isFalse();
+    }
+
+    @Test
+    void anAdministratorIsLimitedToItsPrefix() {
+        RightsProbe admin = probe(userWith("~topic:shop.* +xrange +xadd +del"));
+        assertThat(admin.creates("shop.new")).isTrue();
+        assertThat(admin.deletes("shop.new")).isTrue();
+        assertThat(admin.creates("new")).isFalse();
+        assertThat(admin.deletes("secrets")).isFalse();
+    }
+
+    static FetchRequestData waitingFetch(String topic, long offset) {
+        return new FetchRequestData()
+                .setMaxWaitMs(30_000)
+                .setMinBytes(1)
+                .setTopics(List.of(new FetchRequestData.FetchTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(1 << 20)))));
+    }
+
+    /** Whether a raw client's first request after its login has run an operation on topics. */
+    static boolean hasStartedFetch(Client redis) {
+        return redis.run("CLIENT LIST")
+                .lines()
+                .anyMatch(line ->
+                        line.contains("lib-name=kafka") && line.contains(" name= ") && line.contains("topic-read"));
+    }
+
+    @Test
+    void aWaitingFetchGetsNoRecordAfterItsRightIsGone() {
+        try (RawKafka raw = userWith("~topic:* +xrange").connect(kafka.clients())) {
+            RequestHeader waiting = raw.send(waitingFetch("secrets", 1), 11);
+            Await.until("the fetch has started", () -> hasStartedFetch(redis));
+            assertThat(redis.run("ACL SETUSER app resetkeys")).isEqualTo("OK");
+            assertThat(probe(SaslUser.of(tenant)).produces("secrets")).isTrue();
+
+            FetchResponseData.PartitionData partition = raw.receive(waiting, FetchResponseData.class)
+                    .responses()
+                    .getFirst()
+                    .partitions()
+                    .getFirst();
+            assertThat(partition.errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            assertThat(FetchResponse.recordsSize(partition)).isZero();
+        }
+    }
+}
