@@ -108,7 +108,7 @@ final class DatabaseSettings {
             "databases.<database>.users.<user>.token-sha256",
             SettingType.TOKEN_SHA256,
             "The SHA-256 of the access token, so that the configuration holds no secret: `printf %s "
-                    + "TOKEN | sha256sum`.");
+                    + "TOKEN | sha256sum`. Kafka clients can then log in with SASL PLAIN, but not with SCRAM.");
     static final Setting<Path> USER_TOKEN_FILE = Setting.optional(
             "databases.<database>.users.<user>.token-file",
             SettingType.PATH,
