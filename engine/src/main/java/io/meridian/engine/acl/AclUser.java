@@ -341,13 +341,19 @@ public record AclUser(
         out.varint(passwords.size() + scramKeys.size());
         passwords.forEach(digest -> out.bytes(Bytes.of(digest)));
         // Version 0.2.0 takes these for digests that match no password, so it can still follow an upstream's users.
-        passwords.stream()
-                .filter(scramKeys::containsKey)
-                .forEach(
-                        digest -> out.bytes(Errors.quoting(digest, Objects.requireNonNull(scramKeys.get(digest)), "")));
+        passwords.stream().filter(scramKeys::containsKey).forEach(digest -> out.bytes(scramEntryOf(digest)));
         out.bytes(Bytes.of(level));
         Rights.write(selectors, out);
         out.varint(createdIndex);
+    }
+
+    /** A password's digest, followed by its SCRAM keys. */
+    private Bytes scramEntryOf(String digest) {
+        Bytes keys = Objects.requireNonNull(scramKeys.get(digest));
+        byte[] entry = new byte[DIGEST_CHARS + keys.length()];
+        Bytes.of(digest).copyTo(entry, 0);
+        keys.copyTo(entry, DIGEST_CHARS);
+        return Bytes.of(entry);
     }
 
     static AclUser readFrom(ByteReader in) {

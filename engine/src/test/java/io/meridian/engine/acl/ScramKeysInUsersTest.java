@@ -17,7 +17,7 @@ class ScramKeysInUsersTest {
 
     private static AclUser withPassword(AclUser user, String password) {
         return user.with(List.of(Bytes.of(">" + password)))
-                .withScramKeys(Map.of(AclUser.digestOf(Bytes.of(password)), Bytes.of(new byte[] {0, -1, 2})));
+                .withScramKeys(Map.of(AclUser.digestOf(Bytes.of(password)), Bytes.of(new byte[] {0, -1, '\n'})));
     }
 
     @Test
