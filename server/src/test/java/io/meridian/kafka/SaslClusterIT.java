@@ -15,6 +15,7 @@ import io.meridian.server.testing.ManagementClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
@@ -90,8 +91,13 @@ class SaslClusterIT {
 
             try (Client redis = cluster.client("us-1")) {
                 assertThat(redis.run("ACL SETUSER app on >secret ~* +@all")).isEqualTo("OK");
-                assertThat(redis.run("SAVE")).isEqualTo("OK");
             }
+            // Without a snapshot, the restart would take the keys from the log.
+            Await.until("a snapshot is saved", () -> {
+                CompletableFuture<Boolean> saved = new CompletableFuture<>();
+                cluster.replica("us-1", "us").snapshot(saved::complete);
+                return saved.join();
+            });
             cluster.stop("us-1");
             cluster.ensureRunning("us-1");
             SaslUser app = new SaslUser("default/app", "secret");
@@ -108,6 +114,17 @@ class SaslClusterIT {
                         .ok();
                 assertThat(open.isClosedByBroker()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void belowLevelThreeAclSetuserWorksWithoutScramKeys() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(1).withKafka().with("raft: {level-max: 2}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Client redis = cluster.client("us-1")) {
+            assertThat(redis.run("ACL SETUSER app on >secret")).isEqualTo("OK");
+            assertThat(acceptedMechanisms(cluster, "us-1", new SaslUser("app", "secret")))
+                    .containsExactly(PLAIN);
         }
     }
 

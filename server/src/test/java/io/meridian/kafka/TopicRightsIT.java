@@ -111,8 +111,9 @@ class TopicRightsIT {
     static boolean hasStartedFetch(Client redis) {
         return redis.run("CLIENT LIST")
                 .lines()
-                .anyMatch(line ->
-                        line.contains("lib-name=kafka") && line.contains(" name= ") && line.contains("topic-read"));
+                .anyMatch(line -> line.contains("lib-name=kafka")
+                        && line.contains(" name= ")
+                        && line.contains("cmd=meridian|topic-"));
     }
 
     @Test
