@@ -5,6 +5,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.proto.LimitsRecord;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.metadata;
 
+import io.meridian.metadata.scram.ScramKeys;
 import java.util.Optional;
 
 /**

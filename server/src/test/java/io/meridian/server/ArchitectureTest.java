@@ -57,7 +57,7 @@ final class ArchitectureTest {
             engine.topic.admin engine.topic.compaction engine.topic.group engine.topic.transaction engine.topic.rest
             engine.family.topic engine.family
 
-            metadata
+            metadata.scram metadata
 
             store.time store.timer store.lock store.memory store.log store.files store.identity store.wire
             store.peer store.transport store.segment store.segment.repair store.common store.disk store.backup

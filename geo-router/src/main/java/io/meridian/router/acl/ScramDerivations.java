@@ -2,7 +2,7 @@
 package io.meridian.router.acl;
 
 import io.meridian.engine.Bytes;
-import io.meridian.metadata.ScramKeys;
+import io.meridian.metadata.scram.ScramKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@
 package io.meridian.kafka.sasl;
 
 import io.meridian.engine.Bytes;
-import io.meridian.metadata.Scram;
+import io.meridian.metadata.scram.Scram;
 import io.meridian.router.acl.SaslLogins;
 import io.meridian.router.common.Access;
 import java.util.List;

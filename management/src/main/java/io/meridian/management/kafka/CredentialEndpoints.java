@@ -15,7 +15,7 @@ import io.meridian.management.json.Doc;
 import io.meridian.management.redis.DatabaseLookup;
 import io.meridian.metadata.AccessToken;
 import io.meridian.metadata.DatabaseToken;
-import io.meridian.metadata.ScramKeys;
+import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.proto.KafkaCredentialRecord.Permissions;

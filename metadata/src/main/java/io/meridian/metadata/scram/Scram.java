@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.metadata;
+package io.meridian.metadata.scram;
 
 import io.meridian.engine.Bytes;
 import java.security.GeneralSecurityException;

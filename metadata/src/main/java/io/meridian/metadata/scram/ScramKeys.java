@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.meridian.metadata;
+package io.meridian.metadata.scram;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;

@@ -3,7 +3,7 @@ package io.meridian.server.config;
 
 import io.meridian.engine.Bytes;
 import io.meridian.metadata.AccessToken;
-import io.meridian.metadata.ScramKeys;
+import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.Values;
 import io.meridian.store.files.FileErrors;
