@@ -306,7 +306,8 @@ final class Settings {
             SettingType.count(0, 1_000),
             "50",
             "The log must also reach this percentage of the last snapshot's size. Lower values "
-                    + "shorten restarts; higher values leave more disk bandwidth for the log.");
+                    + "shorten restarts; higher values leave more disk bandwidth for the log. "
+                    + "The records of topics count an eighth.");
     static final Setting<Long> SNAPSHOT_LOG_BYTES_MAX = withDefault(
             "raft.snapshot-log-bytes-max",
             SettingType.bytes("1MiB", "1TiB"),
