@@ -11,6 +11,7 @@ import io.meridian.bench.scale.RestartCommand;
 import io.meridian.bench.scale.ScaleCommand;
 import io.meridian.bench.scale.WaitingCommand;
 import io.meridian.bench.tenants.TenantsCommand;
+import io.meridian.bench.topics.TopicsCommand;
 import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Spec;
             WaitingCommand.class,
             TenantsCommand.class,
             QueueCommand.class,
+            TopicsCommand.class,
             JmhCommand.class
         })
 public final class BenchMain implements Runnable {
@@ -61,6 +63,6 @@ public final class BenchMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue or jmh");
+                "missing command: compare, geo, groups, scale, huge, restart, waiting, tenants, queue, topics or jmh");
     }
 }

@@ -18,8 +18,17 @@ public final class Needs {
         boolean isInstalled = Arrays.stream(
                         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
-        if (!isInstalled) {
-            String message = "LEFT OUT: tests of bench: " + name + " is not on the path";
+        require(isInstalled, name + " is not on the path");
+    }
+
+    /** The same for a folder that {@code build/fetch} makes. */
+    public static void folder(Path folder) {
+        require(Files.isDirectory(folder), folder + " has not been fetched");
+    }
+
+    private static void require(boolean isPresent, String otherwise) {
+        if (!isPresent) {
+            String message = "LEFT OUT: tests of bench: " + otherwise;
             if ("true".equals(System.getenv("CI"))) {
                 fail(message);
             }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -43,8 +44,8 @@ public final class MeridianRegion implements AutoCloseable {
     private final int groups;
     // The "management" setting; empty if the nodes serve no management API.
     private final String management;
-    // Further lines for every configuration file.
-    private final String settings;
+    // Further lines for a node's configuration file.
+    private final Function<Node, String> settings;
 
     /** The network between regions. */
     @FunctionalInterface
@@ -62,6 +63,7 @@ public final class MeridianRegion implements AutoCloseable {
         private final int peer = Ports.next();
         private final int admin = Ports.next();
         private final int console = Ports.next();
+        private final int kafka = Ports.next();
         private ServerProcess process;
 
         // The process is set before the node is published.
@@ -97,13 +99,18 @@ public final class MeridianRegion implements AutoCloseable {
             return rest;
         }
 
+        /** The address for Kafka clients; open only in a region from {@link #startWithKafka}. */
+        public String kafkaAddress() {
+            return Target.HOST + ":" + kafka;
+        }
+
         public long pid() {
             return process.pid();
         }
     }
 
     private MeridianRegion(Path launcher, Path folder, String javaOpts, List<Node> nodes, Network network) {
-        this(launcher, folder, javaOpts, nodes, network, 1, "", "");
+        this(launcher, folder, javaOpts, nodes, network, 1, "", _ -> "");
     }
 
     private MeridianRegion(
@@ -114,7 +121,7 @@ public final class MeridianRegion implements AutoCloseable {
             Network network,
             int groups,
             String management,
-            String settings) {
+            Function<Node, String> settings) {
         this.settings = settings;
         this.management = management;
         this.groups = groups;
@@ -188,7 +195,7 @@ public final class MeridianRegion implements AutoCloseable {
                         (_, _, port) -> port,
                         groups,
                         "",
-                        ""),
+                        _ -> ""),
                 false);
     }
 
@@ -209,7 +216,7 @@ public final class MeridianRegion implements AutoCloseable {
                         (_, _, port) -> port,
                         1,
                         management,
-                        ""),
+                        _ -> ""),
                 false);
     }
 
@@ -230,7 +237,22 @@ public final class MeridianRegion implements AutoCloseable {
                         (_, _, port) -> port,
                         1,
                         "",
-                        settings),
+                        _ -> settings),
+                false);
+    }
+
+    /** Starts only the home region, with nodes that serve Kafka clients without a login. */
+    public static MeridianRegion startWithKafka(Path launcher, Path folder, String javaOpts)
+            throws IOException, InterruptedException {
+        List<Node> nodes = newNodes(HOME, VOTERS);
+        String advertised = nodes.stream()
+                .map(node -> "regions.%s.kafka.%s: \"%s\"\n".formatted(HOME, node.name, node.kafkaAddress()))
+                .collect(Collectors.joining());
+        Function<Node, String> settings =
+                node -> "anonymous-database: default\nlisten.kafka: \"" + node.kafkaAddress() + "\"\n" + advertised;
+        return start(
+                new MeridianRegion(
+                        launcher, folder.toAbsolutePath(), javaOpts, nodes, (_, _, port) -> port, 1, "", settings),
                 false);
     }
 
@@ -254,7 +276,7 @@ public final class MeridianRegion implements AutoCloseable {
                         region.configuration(node),
                         region.yaml(node)
                                 + region.extraDatabases()
-                                + region.settings
+                                + region.settings.apply(node)
                                 + (region.management.isEmpty() ? "" : "management: " + region.management + "\n")
                                 + (region.voters().size() == 1 ? LONG_REQUEST_TIMEOUT : ""));
             }

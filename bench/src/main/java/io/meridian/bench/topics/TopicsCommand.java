@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.bench.topics;
+
+import io.meridian.bench.docs.Heading;
+import io.meridian.bench.docs.MarkedSection;
+import io.meridian.bench.machine.MeasuringOptions;
+import io.meridian.bench.machine.NoisyMachineException;
+import io.meridian.bench.machine.QuietRule;
+import io.meridian.bench.system.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code bin/meridian bench topics}. */
+@Command(
+        name = "topics",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures Kafka topics beside three Kafka brokers: records produced and consumed per second, latency, Redis "
+                    + "reads meanwhile, and heap use. Takes about 4 minutes, and needs 15 GiB of disk space.",
+            "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
+                    + "disturbed the measurement."
+        })
+public final class TopicsCommand implements Callable<Integer> {
+    private static final int RECORDS_MIN = 1_000;
+    private static final int HEAP_MEBIBYTES_MIN = 64;
+
+    private final Path root;
+    private final Path folder;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "PART",
+            description = "Measure only these parts: ${COMPLETION-CANDIDATES}.")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
+
+    @Option(
+            names = "--systems",
+            split = ",",
+            paramLabel = "SYSTEM",
+            description = "Measure only these systems, and always Meridian: ${COMPLETION-CANDIDATES}.")
+    private Set<Column> columns = EnumSet.allOf(Column.class);
+
+    @Option(
+            names = "--records",
+            defaultValue = "200000",
+            description = "Number of records of 1 KiB in a trial. Default: 200000.")
+    private int records;
+
+    @Option(
+            names = "--batch-bytes",
+            defaultValue = "16384",
+            description = "The producers' batch.size. Default: 16384, as in the client.")
+    private int batchBytes;
+
+    @Option(
+            names = "--heap",
+            paramLabel = "MIB",
+            defaultValue = "128",
+            description = "The nodes' heap in the parts large and partitions. Default: 128.")
+    private int heapMebibytes;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Number of rounds of throughput, latency and redis. Default: 3.")
+    private int rounds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "25",
+            description =
+                    "Time after which a cluster's warm-up is not repeated, even if its JIT compilers are busy. Default: 25.")
+    private int warmUpSeconds;
+
+    @Option(
+            names = "--kafka-libs",
+            paramLabel = "FOLDER",
+            description = "The jars of Kafka's broker. Default: those from 'build/fetch kafka'.")
+    private @Nullable Path kafkaLibs;
+
+    @Option(
+            names = "--markdown",
+            paramLabel = "FILE",
+            description = "Also write the table to a file, between its \"topics\" markers if it exists.")
+    private @Nullable Path markdown;
+
+    @Mixin
+    private MeasuringOptions measuring;
+
+    public TopicsCommand() {
+        this(Path.of(System.getProperty("meridian.root", "")), Path.of("bench/target/topics"));
+    }
+
+    // picocli injects the other fields.
+    @SuppressWarnings("NullAway.Init")
+    TopicsCommand(Path root, Path folder) {
+        this.root = root.toAbsolutePath();
+        this.folder = this.root.resolve(folder);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        checkOptions();
+        QuietRule quiet = measuring.quiet();
+        try {
+            quiet.await();
+        } catch (NoisyMachineException e) {
+            progress("meridian bench: " + e.getMessage());
+            return NoisyMachineException.STATUS;
+        }
+        Folders.delete(folder);
+        Results results = new Results(quiet, this::progress);
+        String table = measure(results);
+        spec.commandLine().getOut().println(table);
+        spec.commandLine().getOut().flush();
+        boolean isRejected = results.isDisturbed() && !quiet.isForced();
+        if (markdown != null && !isRejected) {
+            MarkedSection.write(markdown, "topics", table);
+        }
+        if (results.hasFailures()) {
+            progress("meridian bench: the servers' logs are in " + folder);
+            return 1;
+        }
+        if (measuring.javaOpts().isEmpty()) {
+            Folders.delete(folder);
+        }
+        return isRejected ? NoisyMachineException.STATUS : results.isMissed() ? 1 : 0;
+    }
+
+    private void checkOptions() {
+        if (records < RECORDS_MIN || heapMebibytes < HEAP_MEBIBYTES_MIN) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--records must be at least " + RECORDS_MIN + ", and --heap at least " + HEAP_MEBIBYTES_MIN);
+        }
+        if (batchBytes < 1 || rounds < 1 || warmUpSeconds < 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--batch-bytes and --rounds must be at least 1, and --warm-up at least 0");
+        }
+    }
+
+    /** Runs the trials up to the first failure, and returns the table. */
+    private String measure(Results results) throws InterruptedException {
+        Setup setup = new Setup(
+                root.resolve("server/target/meridian/bin/meridian"),
+                kafkaLibs == null ? root.resolve("target/kafka-4/libs") : kafkaLibs,
+                folder,
+                measuring.javaOpts(),
+                records,
+                batchBytes,
+                heapMebibytes,
+                rounds,
+                Duration.ofSeconds(warmUpSeconds));
+        Set<Column> peers = EnumSet.copyOf(columns);
+        peers.remove(Column.MERIDIAN);
+        try {
+            new Stages(setup, parts, peers, results).run();
+        } catch (IOException | RuntimeException e) {
+            results.fail(e);
+        }
+        results.announce("done");
+        return results.table(Heading.of(spec, setup.launcher()));
+    }
+
+    private void progress(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+}
