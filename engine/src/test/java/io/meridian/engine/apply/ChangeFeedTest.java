@@ -251,6 +251,43 @@ class ChangeFeedTest {
     }
 
     @Test
+    void aFeedFarOverTheQuotaIsSuspendedAndThenReportsAnOverflow() {
+        group.policy = new CommandPolicy(new TopicLimits(10, 100_000), 1);
+        feed("* WITHVALUES");
+        group.run("SETRANGE k 500000 x");
+
+        for (int i = 0; i < 20; i++) {
+            group.run("SETBIT k 1 " + (i + 1) % 2);
+        }
+        assertThat(group.records("changes", 0)).hasSize(3);
+
+        for (int i = 0; i < 4; i++) {
+            group.millis += 10_000;
+            var _ = group.run(new Maintain());
+        }
+        group.run("DEL k");
+        assertThat(group.records("changes", 0))
+                .extracting(record -> record.headers().get("events"))
+                .containsExactly("overflow", "del");
+    }
+
+    @Test
+    void aFeedLearnsOfARaisedQuota() {
+        group.policy = new CommandPolicy(new TopicLimits(10, 100_000), 1);
+        feed("* WITHVALUES");
+        group.policy = new CommandPolicy(new TopicLimits(10, 100_000_000), 1);
+        group.run("SETRANGE k 500000 x");
+        group.millis += 10_000;
+        var _ = group.run(new Maintain());
+
+        for (int i = 0; i < 5; i++) {
+            group.run("SETBIT k 1 " + (i + 1) % 2);
+        }
+
+        assertThat(group.records("changes", 0)).hasSize(6);
+    }
+
+    @Test
     void theCopyThatCompactionStagesCostsAFeedNoRecords() {
         TestTopics topics = new TestTopics();
         topics.limits = new TopicLimits(10, 1_000);

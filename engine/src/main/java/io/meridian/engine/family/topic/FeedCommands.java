@@ -50,7 +50,7 @@ final class FeedCommands {
             if (keys.partialOwnership() != null) {
                 return SEVERAL_HOMES;
             }
-            ChangeFeed feed = new ChangeFeed(topic, keys.number(), pattern, hasValues, policy.limits());
+            ChangeFeed feed = new ChangeFeed(topic, keys.number(), pattern, hasValues, policy.limits(), false);
             return TopicClientCommands.withRedisErrors(
                     () -> TopicCommands.stateOf(keys, policy.limits()).apply(state -> add(state, feed, policy)));
         };
@@ -83,14 +83,14 @@ final class FeedCommands {
 
     /** {@code TOPIC.FEED LIST}. A restore or a failover may leave a feed in a database that has several homes. */
     static Reply list(KeyspaceView keys) {
-        boolean isComplete = keys.partialOwnership() == null;
+        boolean hasOneHome = keys.partialOwnership() == null;
         return new Reply.Array(feedsOf(TopicCommands.stateOf(keys, TopicLimits.DEFAULT))
                 .<Reply>map(feed -> new Reply.Pairs(List.of(
                         Reply.Bulk.of("topic"), Reply.Bulk.of(feed.topic()),
                         Reply.Bulk.of("db"), Reply.Int.of(feed.number()),
                         Reply.Bulk.of("pattern"), new Reply.Bulk(feed.pattern()),
                         Reply.Bulk.of("values"), new Reply.Truth(feed.hasValues()),
-                        Reply.Bulk.of("complete"), new Reply.Truth(isComplete))))
+                        Reply.Bulk.of("complete"), new Reply.Truth(hasOneHome && !feed.isSuspended()))))
                 .toList());
     }
 

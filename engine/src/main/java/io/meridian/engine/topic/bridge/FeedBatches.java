@@ -26,16 +26,23 @@ final class FeedBatches {
     private final Topic topic;
     private final long timestamp;
     private final Map<Integer, List<BatchBuilder>> byPartition = new TreeMap<>();
+    private final boolean isSuspended;
     private boolean hasOverflowed;
 
     FeedBatches(ChangeFeed feed, TopicState state) {
         this.feed = feed;
         this.topic = state.topics().require(Topic.Ref.of(feed.topic()));
         this.timestamp = state.nowMillis();
+        this.isSuspended = feed.isSuspended() || FeedRetention.isFarOverQuota(state);
     }
 
     ChangeFeed feed() {
         return feed;
+    }
+
+    /** Whether the feed takes no records in this entry. */
+    boolean isSuspended() {
+        return isSuspended;
     }
 
     Topic topic() {
@@ -73,8 +80,24 @@ final class FeedBatches {
         hasOverflowed = true;
     }
 
-    /** Appends the batches, whatever the quota says: {@link FeedRetention} makes room afterwards. */
+    /** Appends the batches, even over the quota: {@link FeedRetention} makes room afterwards. */
     boolean appendTo(TopicState state) {
+        if (isSuspended) {
+            FeedRetention.suspend(state, feed.topic());
+        } else {
+            append(state);
+        }
+        return true;
+    }
+
+    /** Tells the consumers of a feed that changes were left out. */
+    static void appendOverflow(ChangeFeed feed, TopicState state) {
+        FeedBatches batches = new FeedBatches(feed, state);
+        batches.overflow();
+        batches.append(state);
+    }
+
+    private void append(TopicState state) {
         if (hasOverflowed) {
             addReset(FeedChanges.Reset.OVERFLOW);
         }
@@ -83,6 +106,5 @@ final class FeedBatches {
             batches.forEach(batch -> log.append(batch.build()));
             FeedRetention.reviewSoon(state, log);
         });
-        return true;
     }
 }

@@ -2,6 +2,7 @@
 package io.meridian.engine.topic.bridge;
 
 import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.PartitionLog;
 import io.meridian.engine.topic.TopicExtension;
@@ -12,15 +13,56 @@ import java.util.List;
 
 /**
  * Ends a change feed with its topic, and keeps feeds within the disk quota. A feed never refuses a write, so its
- * oldest segments are deleted instead.
+ * oldest segments are deleted instead. A small command can yield a large record, so a feed can outrun that. It is then
+ * suspended until there is room again, and resumes with an overflow record.
  */
 public final class FeedRetention implements TopicExtension {
     /** How often a busy feed's quota is checked, and how long its records stay at least. Part of the feature level. */
     private static final long PERIOD_MILLIS = 10_000;
 
+    /** Feeds may exceed a quota by as much again, but at least by this much. Part of the feature level. */
+    private static final long MARGIN_BYTES_MIN = 1 << 20;
+
+    static boolean isFarOverQuota(TopicState state) {
+        return excessBytes(state) > Math.max(state.limits().diskBytes(), MARGIN_BYTES_MIN);
+    }
+
+    static void suspend(TopicState state, String topic) {
+        // An earlier command of the entry may have deleted the feed.
+        state.tables()
+                .find(ChangeFeed.TABLE, Key.of(topic))
+                .filter(feed -> !feed.isSuspended())
+                .ifPresent(feed -> {
+                    state.tables().put(ChangeFeed.TABLE, Key.of(topic), feed.with(feed.limits(), true));
+                    state.maintainBy(endOfPeriod(state));
+                });
+    }
+
     /** Has a partition reviewed at the end of this period, in one log entry with all others. */
     static void reviewSoon(TopicState state, PartitionLog log) {
-        log.reviewBy((state.nowMillis() / PERIOD_MILLIS + 1) * PERIOD_MILLIS);
+        log.reviewBy(endOfPeriod(state));
+    }
+
+    private static long endOfPeriod(TopicState state) {
+        return (state.nowMillis() / PERIOD_MILLIS + 1) * PERIOD_MILLIS;
+    }
+
+    /** Gives the feeds the current quotas, and resumes those that have room again. */
+    @Override
+    public void maintain(TopicState state) {
+        boolean hasRoom = !isFarOverQuota(state);
+        for (Tables.Row<ChangeFeed> row :
+                state.tables().rows(ChangeFeed.TABLE, Key.ROOT).toList()) {
+            ChangeFeed feed = row.value().with(state.limits(), row.value().isSuspended() && !hasRoom);
+            if (!feed.equals(row.value())) {
+                state.tables().put(ChangeFeed.TABLE, row.key(), feed);
+            }
+            if (feed.isSuspended()) {
+                state.maintainBy(endOfPeriod(state));
+            } else if (row.value().isSuspended()) {
+                FeedBatches.appendOverflow(feed, state);
+            }
+        }
     }
 
     @Override

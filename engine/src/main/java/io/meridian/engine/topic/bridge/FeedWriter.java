@@ -110,6 +110,9 @@ public final class FeedWriter {
         ChangeFeed feed = changes.feed();
         FeedBatches batches = pending.computeIfAbsent(
                 new Destination(keys.database(), feed.topic()), _ -> new FeedBatches(feed, stateOf(keys, feed)));
+        if (batches.isSuspended()) {
+            return;
+        }
         changes.reset().ifPresent(reset -> {
             if (reset == FeedChanges.Reset.OVERFLOW || hasUsed(keys, RECORDS_BYTES_MAX)) {
                 batches.overflow();

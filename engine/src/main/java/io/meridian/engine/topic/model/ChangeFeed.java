@@ -9,9 +9,15 @@ import io.meridian.engine.ordered.Table;
  *
  * @param number the numbered database of the keys
  * @param pattern a glob pattern. It is not empty, and so never matches the empty key
- * @param limits the quotas when the feed was added, which bound the number of its segments
+ * @param limits the database's quotas as of the last maintenance, because the entry of a Redis write carries none
+ * @param isSuspended whether changes are left out, because the database is far over its disk quota
  */
-public record ChangeFeed(String topic, int number, Bytes pattern, boolean hasValues, TopicLimits limits) {
+public record ChangeFeed(
+        String topic, int number, Bytes pattern, boolean hasValues, TopicLimits limits, boolean isSuspended) {
     /** By the topic's name. */
     public static final Table<ChangeFeed> TABLE = Table.of(180, ChangeFeed.class);
+
+    public ChangeFeed with(TopicLimits limits, boolean isSuspended) {
+        return new ChangeFeed(topic, number, pattern, hasValues, limits, isSuspended);
+    }
 }
