@@ -25,6 +25,7 @@ export const LIMITS: readonly Limit[] = [
   { field: "commands_per_second", label: "Commands per second and node", format: formatCount, unset: "No limit" },
   { field: "commands_per_day", label: "Commands per day", format: formatCount, unset: "No limit" },
   { field: "messages_per_day", label: "Queue messages per day", format: formatCount, unset: NODE_DEFAULT },
+  { field: "topic_disk_bytes", label: "Disk for topics", unit: MIB, format: formatBytes, unset: NODE_DEFAULT },
   { field: "request_bytes", label: "Request size", unit: KIB, format: formatBytes, unset: NODE_DEFAULT },
   { field: "reply_bytes", label: "Reply size", unit: KIB, format: formatBytes, unset: NODE_DEFAULT },
   { field: "script_steps", label: "Steps per script", format: formatCount, unset: NODE_DEFAULT },

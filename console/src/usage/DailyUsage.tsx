@@ -17,6 +17,9 @@ interface Line {
     messages: number;
     bandwidth_bytes: number;
     byte_hours: number;
+    produced_records: number;
+    consumed_records: number;
+    disk_byte_hours: number;
   };
   cost?: { total: string };
 }
@@ -29,6 +32,8 @@ interface MonthUsage extends Line {
     per_100k_messages: string;
     per_gib_bandwidth: string;
     per_gib_month: string;
+    per_100k_records: string;
+    per_gib_month_on_disk: string;
   };
   days: (Line & { day: string })[];
 }
@@ -47,7 +52,14 @@ function months(): Option<string>[] {
   });
 }
 
-function Row({ label, line, currency }: { label: string; line: Line; currency?: string }): ReactNode {
+interface RowProps {
+  label: string;
+  line: Line;
+  hasTopics: boolean;
+  currency?: string;
+}
+
+function Row({ label, line, hasTopics, currency }: RowProps): ReactNode {
   return (
     <tr>
       <th scope="row" className="truncate">
@@ -58,6 +70,13 @@ function Row({ label, line, currency }: { label: string; line: Line; currency?: 
       <td className="number">{formatCount(line.usage.messages)}</td>
       <td className="number">{formatBytes(line.usage.bandwidth_bytes)}</td>
       <td className="number">{formatBytes(line.usage.byte_hours)}·h</td>
+      {hasTopics && (
+        <>
+          <td className="number">{formatCount(line.usage.produced_records)}</td>
+          <td className="number">{formatCount(line.usage.consumed_records)}</td>
+          <td className="number">{formatBytes(line.usage.disk_byte_hours)}·h</td>
+        </>
+      )}
       {currency && <td className="number">{formatMoney(line.cost?.total ?? 0, currency)}</td>}
     </tr>
   );
@@ -72,12 +91,18 @@ function Days({ month }: { month: MonthUsage }): ReactNode {
     );
   }
   const currency = month.prices?.currency;
+  const hasTopics = month.usage.produced_records > 0 || month.usage.disk_byte_hours > 0;
+  const titles = [
+    ...["Reads", "Writes", "Messages", "Bandwidth", "Storage"],
+    ...(hasTopics ? ["Produced", "Consumed", "Disk"] : []),
+    ...(currency ? ["Cost"] : []),
+  ];
   return (
     <Table label="Usage by day">
       <thead>
         <tr>
           <th>Day (UTC)</th>
-          {["Reads", "Writes", "Messages", "Bandwidth", "Storage", ...(currency ? ["Cost"] : [])].map((title) => (
+          {titles.map((title) => (
             <th key={title} className="number">
               {title}
             </th>
@@ -86,11 +111,11 @@ function Days({ month }: { month: MonthUsage }): ReactNode {
       </thead>
       <tbody>
         {month.days.toReversed().map((day) => (
-          <Row key={day.day} label={day.day} line={day} currency={currency} />
+          <Row key={day.day} label={day.day} line={day} hasTopics={hasTopics} currency={currency} />
         ))}
       </tbody>
       <tfoot className="usage-total">
-        <Row label="Total" line={month} currency={currency} />
+        <Row label="Total" line={month} hasTopics={hasTopics} currency={currency} />
       </tfoot>
     </Table>
   );
@@ -114,6 +139,8 @@ export function DailyUsage(): ReactNode {
         `${prices.per_100k_requests} ${prices.currency} per 100,000 requests, ` +
           `${prices.per_100k_messages} ${prices.currency} per 100,000 messages, ${prices.per_gib_bandwidth} ${prices.currency} per GiB of ` +
           `bandwidth, ${prices.per_gib_month} ${prices.currency} per GiB stored for a month. ` +
+          `Topics: ${prices.per_100k_records} ${prices.currency} per 100,000 records, ` +
+          `${prices.per_gib_month_on_disk} ${prices.currency} per GiB on disk for a month. ` +
           "Storage is counted in byte-hours."
       }
       actions={<Select label="Month" isLabelHidden options={months()} value={month} onChange={setMonth} />}

@@ -17,7 +17,8 @@ public enum Limit {
     SCRIPT_STEPS(ScriptBudget.SCRIPT_STEPS_MIN, ScriptBudget.SCRIPT_STEPS_MAX),
     TIME_PER_MINUTE_MILLIS(1, 120_000),
     SLEEP_AFTER_MILLIS(1_000, 365 * 86_400_000L),
-    MESSAGES_PER_DAY(1, 1_000_000_000_000L);
+    MESSAGES_PER_DAY(1, 1_000_000_000_000L),
+    TOPIC_DISK_BYTES(1L << 10, 1L << 50);
 
     private final long min;
     private final long max;
@@ -73,6 +74,7 @@ public enum Limit {
             case TIME_PER_MINUTE_MILLIS -> ifSet(limits.hasTimePerMinuteMillis(), limits.getTimePerMinuteMillis());
             case SLEEP_AFTER_MILLIS -> ifSet(limits.hasSleepAfterMillis(), limits.getSleepAfterMillis());
             case MESSAGES_PER_DAY -> ifSet(limits.hasMessagesPerDay(), limits.getMessagesPerDay());
+            case TOPIC_DISK_BYTES -> ifSet(limits.hasTopicDiskBytes(), limits.getTopicDiskBytes());
         };
     }
 
@@ -93,6 +95,7 @@ public enum Limit {
             case TIME_PER_MINUTE_MILLIS -> limits.setTimePerMinuteMillis(value);
             case SLEEP_AFTER_MILLIS -> limits.setSleepAfterMillis(value);
             case MESSAGES_PER_DAY -> limits.setMessagesPerDay(value);
+            case TOPIC_DISK_BYTES -> limits.setTopicDiskBytes(value);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.TopicUsage;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.NodeUsage;
 import io.meridian.router.route.FeedWire;
@@ -21,6 +22,7 @@ public final class DatabaseUsage {
     private final State state;
     private final UsageByDay traffic;
     private final QueueUsage queue;
+    private final TopicUsage.Report topics;
     private final List<GroupUsage> parts;
 
     /** Whether the figures can be trusted. */
@@ -32,11 +34,12 @@ public final class DatabaseUsage {
         DISPUTED
     }
 
-    /** The traffic and the queue are those of the main group. */
-    DatabaseUsage(State state, UsageByDay traffic, QueueUsage queue, List<GroupUsage> parts) {
+    /** The traffic, the queue and the topics are those of the main group. */
+    DatabaseUsage(State state, UsageByDay traffic, QueueUsage queue, TopicUsage.Report topics, List<GroupUsage> parts) {
         this.state = state;
         this.traffic = traffic;
         this.queue = queue;
+        this.topics = topics;
         this.parts = List.copyOf(parts);
     }
 
@@ -56,16 +59,16 @@ public final class DatabaseUsage {
         return queue.status();
     }
 
+    public TopicUsage.Report topics() {
+        return topics;
+    }
+
     public UsageTotals on(long day) {
         BigInteger byteSeconds = BigInteger.ZERO;
         for (GroupUsage part : parts) {
-            int row = part.byteSeconds().rowOf(day);
-            if (row >= 0) {
-                byteSeconds =
-                        byteSeconds.add(BigInteger.valueOf(part.byteSeconds().value(row, 0)));
-            }
+            byteSeconds = byteSeconds.add(BigInteger.valueOf(part.byteSeconds().valueOn(day, 0)));
         }
-        return new UsageTotals(traffic.on(day), byteSeconds, queue.on(day));
+        return new UsageTotals(traffic.on(day), byteSeconds, queue.on(day), TopicCounts.on(day, topics));
     }
 
     public UsageTotals in(YearMonth month) {
@@ -96,6 +99,6 @@ public final class DatabaseUsage {
         UsageByDay all = traffic.copy();
         nodes.forEach((node, answer) ->
                 all.report(Bytes.of(node), answer.getProcessId(), FeedWire.amounts(answer.getTotal()), today));
-        return new DatabaseUsage(state, all, queue, parts);
+        return new DatabaseUsage(state, all, queue, topics, parts);
     }
 }

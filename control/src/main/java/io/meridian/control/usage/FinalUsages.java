@@ -15,6 +15,7 @@ import io.meridian.metadata.Database;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.FinalUsageRecord;
 import io.meridian.proto.QueueUsed;
+import io.meridian.proto.TopicsUsed;
 import io.meridian.proto.UsageShare;
 import io.meridian.router.route.FeedWire;
 import java.math.BigInteger;
@@ -177,6 +178,7 @@ public final class FinalUsages {
 
     private static UsageShare withTotals(UsageShare.Builder share, UsageTotals totals) {
         DailyCounts queue = totals.queue();
+        TopicCounts topics = totals.topics();
         return share.setTraffic(FeedWire.record(totals.traffic()))
                 .setQueue(QueueUsed.newBuilder()
                         .setPublished(queue.published())
@@ -185,12 +187,18 @@ public final class FinalUsages {
                         .setFailed(queue.failed())
                         .setCanceled(queue.canceled())
                         .setBytes(queue.bytes()))
+                .setTopics(TopicsUsed.newBuilder()
+                        .setProducedRecords(topics.producedRecords())
+                        .setProducedBytes(topics.producedBytes())
+                        .setDiskByteSeconds(
+                                ByteString.copyFrom(topics.diskByteSeconds().toByteArray())))
                 .setByteSeconds(ByteString.copyFrom(totals.byteSeconds().toByteArray()))
                 .build();
     }
 
     static UsageTotals totalsOf(UsageShare share) {
         QueueUsed queue = share.getQueue();
+        TopicsUsed topics = share.getTopics();
         return new UsageTotals(
                 FeedWire.amounts(share.getTraffic()),
                 new BigInteger(share.getByteSeconds().toByteArray()),
@@ -200,7 +208,11 @@ public final class FinalUsages {
                         queue.getDelivered(),
                         queue.getFailed(),
                         queue.getCanceled(),
-                        queue.getBytes()));
+                        queue.getBytes()),
+                new TopicCounts(
+                        topics.getProducedRecords(),
+                        topics.getProducedBytes(),
+                        new BigInteger(1, topics.getDiskByteSeconds().toByteArray())));
     }
 
     /** Removes one batch of expired records, and merges one batch if there are too many. */

@@ -14,6 +14,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.TopicUsage;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
 import java.time.Duration;
@@ -206,6 +207,7 @@ public final class UsageReader {
                 isDisputed ? State.DISPUTED : isClosed ? State.CLOSED : State.COMPLETE,
                 main == null ? UsageByDay.NONE : main.traffic(),
                 main == null ? QueueUsage.NONE : main.queue(),
+                main == null ? TopicUsage.Report.NONE : main.topics(),
                 List.copyOf(parts.values()));
     }
 }

@@ -9,19 +9,32 @@ import java.math.RoundingMode;
 import java.time.YearMonth;
 
 /** A database's usage over some days. */
-public record UsageTotals(Amounts traffic, BigInteger byteSeconds, DailyCounts queue) {
-    public static final UsageTotals NOTHING = new UsageTotals(Amounts.NOTHING, BigInteger.ZERO, DailyCounts.ZERO);
+public record UsageTotals(Amounts traffic, BigInteger byteSeconds, DailyCounts queue, TopicCounts topics) {
+    public static final UsageTotals NOTHING =
+            new UsageTotals(Amounts.NOTHING, BigInteger.ZERO, DailyCounts.ZERO, TopicCounts.ZERO);
 
     private static final BigDecimal HOUR_SECONDS = BigDecimal.valueOf(3_600);
     private static final int BYTE_HOUR_DECIMALS = 3;
 
     public UsageTotals plus(UsageTotals other) {
         return new UsageTotals(
-                traffic.plus(other.traffic), byteSeconds.add(other.byteSeconds), queue.plus(other.queue));
+                traffic.plus(other.traffic),
+                byteSeconds.add(other.byteSeconds),
+                queue.plus(other.queue),
+                topics.plus(other.topics));
     }
 
     /** Rounded for display; costs are computed from the byte-seconds. */
     public BigDecimal byteHours() {
+        return hoursOf(byteSeconds);
+    }
+
+    /** The same for the records of topics. */
+    public BigDecimal diskByteHours() {
+        return hoursOf(topics.diskByteSeconds());
+    }
+
+    private static BigDecimal hoursOf(BigInteger byteSeconds) {
         return new BigDecimal(byteSeconds).divide(HOUR_SECONDS, BYTE_HOUR_DECIMALS, RoundingMode.HALF_EVEN);
     }
 

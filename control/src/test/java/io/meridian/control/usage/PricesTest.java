@@ -17,15 +17,22 @@ import org.junit.jupiter.api.Test;
 class PricesTest {
     private static final long GIB = 1L << 30;
     private static final YearMonth FEBRUARY = YearMonth.of(2027, 2);
-    private static final Prices PRICES =
-            new Prices("EUR", new BigDecimal("0.2"), new BigDecimal("0.03"), new BigDecimal("0.25"), BigDecimal.ZERO);
+    private static final Prices PRICES = new Prices(
+            "EUR",
+            new BigDecimal("0.2"),
+            new BigDecimal("0.03"),
+            new BigDecimal("0.25"),
+            BigDecimal.ZERO,
+            new BigDecimal("0.5"),
+            new BigDecimal("0.1"));
 
     @Test
     void costsAreExactDecimals() {
         UsageTotals usage = new UsageTotals(
-                new Amounts(100_000, 50_001, 999, GIB, 2 * GIB, 7),
+                new Amounts(100_000, 50_001, 999, GIB, 2 * GIB, 7, 0),
                 BigInteger.valueOf(4 * GIB * 14 * 86_400),
-                new DailyCounts(5, 5, 5, 0, 0, 5));
+                new DailyCounts(5, 5, 5, 0, 0, 5),
+                TopicCounts.ZERO);
 
         Prices.Cost cost = PRICES.costOf(usage, FEBRUARY);
 
@@ -37,18 +44,42 @@ class PricesTest {
 
     @Test
     void aMessageCostsTheSameHoweverOftenItIsAttempted() {
-        Prices prices = new Prices("EUR", BigDecimal.ONE, BigDecimal.ONE, BigDecimal.ONE, new BigDecimal("1.5"));
-        UsageTotals usage =
-                new UsageTotals(Amounts.NOTHING, BigInteger.ZERO, new DailyCounts(200_001, 900_000, 1, 2, 3, GIB));
+        Prices prices = new Prices(
+                "EUR",
+                BigDecimal.ONE,
+                BigDecimal.ONE,
+                BigDecimal.ONE,
+                new BigDecimal("1.5"),
+                BigDecimal.ONE,
+                BigDecimal.ONE);
+        UsageTotals usage = new UsageTotals(
+                Amounts.NOTHING, BigInteger.ZERO, new DailyCounts(200_001, 900_000, 1, 2, 3, GIB), TopicCounts.ZERO);
 
         assertThat(prices.costOf(usage, FEBRUARY).total().toPlainString()).isEqualTo("3.000015");
     }
 
     @Test
+    void recordsCostInBothDirectionsAndTheirDiskHasItsOwnPrice() {
+        UsageTotals usage = new UsageTotals(
+                new Amounts(0, 0, 0, 0, 0, 0, 300_000),
+                BigInteger.ZERO,
+                DailyCounts.ZERO,
+                new TopicCounts(100_000, GIB, BigInteger.valueOf(6 * GIB * 14 * 86_400)));
+
+        Prices.Cost cost = PRICES.costOf(usage, FEBRUARY);
+
+        assertThat(Stream.of(cost.records(), cost.disk(), cost.total()).map(BigDecimal::toPlainString))
+                .containsExactly("2.000000", "0.300000", "2.300000");
+    }
+
+    @Test
     void hugeUsageDoesNotWrapAround() {
         long max = Long.MAX_VALUE;
-        UsageTotals day =
-                new UsageTotals(new Amounts(max, max, 0, max, max, 0), BigInteger.valueOf(max), DailyCounts.ZERO);
+        UsageTotals day = new UsageTotals(
+                new Amounts(max, max, 0, max, max, 0, max),
+                BigInteger.valueOf(max),
+                DailyCounts.ZERO,
+                new TopicCounts(max, max, BigInteger.valueOf(max)));
 
         assertThat(PRICES.costOf(day.plus(day), FEBRUARY).total())
                 .isGreaterThan(PRICES.costOf(day, FEBRUARY).total());

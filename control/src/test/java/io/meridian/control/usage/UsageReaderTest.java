@@ -12,6 +12,7 @@ import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.Layout;
 import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.TopicUsage;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,14 @@ class UsageReaderTest {
 
     private static GroupUsage part(boolean isOpen, Optional<KeyOwnership> ownership) {
         return new GroupUsage(
-                isOpen, ownership, 1, 10, UsageByDay.NONE, DayTable.empty(1).plus(5, 100), QueueUsage.NONE);
+                isOpen,
+                ownership,
+                1,
+                10,
+                UsageByDay.NONE,
+                DayTable.empty(1).plus(5, 100),
+                QueueUsage.NONE,
+                TopicUsage.Report.NONE);
     }
 
     private static GroupUsage serving(String group, Layout layout) {

@@ -46,6 +46,12 @@ public final class DayTable {
         return cells[row * (columns + 1) + 1 + column];
     }
 
+    /** A counter of a day; 0 if the day has no row. */
+    public long valueOn(long day, int column) {
+        int row = rowOf(day);
+        return row < 0 ? 0 : value(row, column);
+    }
+
     /** The row of a day; -1 if it has none. */
     public int rowOf(long day) {
         int row = rowsBefore(day);

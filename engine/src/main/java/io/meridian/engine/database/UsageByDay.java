@@ -20,14 +20,16 @@ import java.util.concurrent.TimeUnit;
 public final class UsageByDay {
     private static final int COLUMNS = 5;
     private static final DayTable NO_DAYS = DayTable.empty(COLUMNS);
-    private static final DayTable NO_SCRIPTS = DayTable.empty(1);
+    private static final int EXTRA_COLUMNS = 2;
+    private static final DayTable NO_EXTRAS = DayTable.empty(EXTRA_COLUMNS);
 
     /** The shared empty usage; never modified. */
     public static final UsageByDay NONE = new UsageByDay();
 
     private DayTable days = NO_DAYS;
-    // Counted from feature level 3, and stored separately, so that earlier levels keep their format.
-    private DayTable scripts = NO_SCRIPTS;
+    // Scripts and consumed records are counted from feature level 3, and stored separately, so that earlier levels keep
+    // their format.
+    private DayTable extras = NO_EXTRAS;
     // By node name, with one entry for every node that has ever served the database.
     private final TreeMap<Bytes, Report> nodes = new TreeMap<>();
 
@@ -36,9 +38,17 @@ public final class UsageByDay {
      *
      * @param others commands that neither read nor write keys
      * @param scripts the reads and writes that ran a script or function
+     * @param consumedRecords the records of topics that were sent to clients
      */
-    public record Amounts(long reads, long writes, long others, long receivedBytes, long sentBytes, long scripts) {
-        public static final Amounts NOTHING = new Amounts(0, 0, 0, 0, 0, 0);
+    public record Amounts(
+            long reads,
+            long writes,
+            long others,
+            long receivedBytes,
+            long sentBytes,
+            long scripts,
+            long consumedRecords) {
+        public static final Amounts NOTHING = new Amounts(0, 0, 0, 0, 0, 0, 0);
 
         /** The commands that are billed, and that count towards the daily quota. */
         public long commands() {
@@ -50,8 +60,17 @@ public final class UsageByDay {
             return saturatedSum(receivedBytes, sentBytes);
         }
 
-        public Amounts withScripts(long count) {
-            return new Amounts(reads, writes, others, receivedBytes, sentBytes, count);
+        /** Whether it has counts that only a group at feature level 3 records. */
+        public boolean hasExtras() {
+            return scripts > 0 || consumedRecords > 0;
+        }
+
+        public Amounts withoutExtras() {
+            return withExtras(0, 0);
+        }
+
+        private Amounts withExtras(long newScripts, long newRecords) {
+            return new Amounts(reads, writes, others, receivedBytes, sentBytes, newScripts, newRecords);
         }
 
         public Amounts plus(Amounts more) {
@@ -61,7 +80,8 @@ public final class UsageByDay {
                     saturatedSum(others, more.others),
                     saturatedSum(receivedBytes, more.receivedBytes),
                     saturatedSum(sentBytes, more.sentBytes),
-                    saturatedSum(scripts, more.scripts));
+                    saturatedSum(scripts, more.scripts),
+                    saturatedSum(consumedRecords, more.consumedRecords));
         }
 
         /** The increase since an earlier reading; never negative. */
@@ -72,7 +92,8 @@ public final class UsageByDay {
                     Math.max(0, others - earlier.others),
                     Math.max(0, receivedBytes - earlier.receivedBytes),
                     Math.max(0, sentBytes - earlier.sentBytes),
-                    Math.max(0, scripts - earlier.scripts));
+                    Math.max(0, scripts - earlier.scripts),
+                    Math.max(0, consumedRecords - earlier.consumedRecords));
         }
 
         private void writeTo(ByteWriter out) {
@@ -84,7 +105,7 @@ public final class UsageByDay {
         }
 
         private static Amounts readFrom(ByteReader in) {
-            return new Amounts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), 0);
+            return new Amounts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), 0, 0);
         }
     }
 
@@ -113,8 +134,8 @@ public final class UsageByDay {
         if (!more.equals(Amounts.NOTHING)) {
             days = days.plus(day, more.reads, more.writes, more.others, more.receivedBytes, more.sentBytes);
         }
-        if (more.scripts > 0) {
-            scripts = scripts.plus(day, more.scripts);
+        if (more.hasExtras()) {
+            extras = extras.plus(day, more.scripts, more.consumedRecords);
         }
     }
 
@@ -130,14 +151,14 @@ public final class UsageByDay {
         if (row < 0) {
             return Amounts.NOTHING;
         }
-        int scriptsRow = scripts.rowOf(day);
         return new Amounts(
                 days.value(row, 0),
                 days.value(row, 1),
                 days.value(row, 2),
                 days.value(row, 3),
                 days.value(row, 4),
-                scriptsRow < 0 ? 0 : scripts.value(scriptsRow, 0));
+                extras.valueOn(day, 0),
+                extras.valueOn(day, 1));
     }
 
     /** A copy of all days with usage, by day number. */
@@ -158,13 +179,13 @@ public final class UsageByDay {
     public UsageByDay between(long firstDay, long lastDay) {
         UsageByDay copy = new UsageByDay();
         copy.days = days.between(firstDay, lastDay);
-        copy.scripts = scripts.between(firstDay, lastDay);
+        copy.extras = extras.between(firstDay, lastDay);
         copy.nodes.putAll(nodes);
         return copy;
     }
 
     /**
-     * Serializes the usage, without the script counts.
+     * Serializes the usage, without the scripts and the consumed records.
      *
      * <pre>
      * usage   = count:varint (day:varint amounts)* count:varint (node:bytes start:i64 amounts)*
@@ -190,20 +211,24 @@ public final class UsageByDay {
         return all;
     }
 
-    /** Whether any script was counted, which is possible only from feature level 3. */
-    public boolean hasScripts() {
-        return scripts.rows() > 0;
+    /** Whether any script or consumed record was counted, which is possible only from feature level 3. */
+    public boolean hasExtras() {
+        return extras.rows() > 0;
     }
 
-    /** Appends {@code count:varint (day:varint scripts:varint)*}, then each node's total, in the order of the nodes. */
-    public void writeScriptsTo(ByteWriter out) {
-        scripts.writeTo(out);
-        nodes.values().forEach(report -> out.varint(report.total.scripts));
+    /** Appends {@code count:varint (day:varint scripts:varint records:varint)*}, then both totals of each node. */
+    public void writeExtrasTo(ByteWriter out) {
+        extras.writeTo(out);
+        for (Report report : nodes.values()) {
+            out.varint(report.total.scripts);
+            out.varint(report.total.consumedRecords);
+        }
     }
 
-    /** Completes the result of {@link #readFrom} with what {@link #writeScriptsTo} wrote. */
-    public void readScriptsFrom(ByteReader in) {
-        scripts = DayTable.readFrom(in, 1);
-        nodes.replaceAll((_, report) -> new Report(report.processId, report.total.withScripts(in.varint())));
+    /** Completes the result of {@link #readFrom} with what {@link #writeExtrasTo} wrote. */
+    public void readExtrasFrom(ByteReader in) {
+        extras = DayTable.readFrom(in, EXTRA_COLUMNS);
+        nodes.replaceAll(
+                (_, report) -> new Report(report.processId, report.total.withExtras(in.varint(), in.varint())));
     }
 }

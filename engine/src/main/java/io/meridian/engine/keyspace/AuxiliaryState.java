@@ -33,6 +33,7 @@ import io.meridian.engine.usage.GroupUsage;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.StorageByDay;
 import io.meridian.engine.usage.StorageLedger;
+import io.meridian.engine.usage.TopicUsage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -68,9 +69,10 @@ public final class AuxiliaryState {
     private static final int RECORD_COPY = 10;
     private static final int DROPPED_IDS = 11;
     private static final int NONCES = 20;
-    private static final int SCRIPT_COUNTS = 21;
+    private static final int USAGE_EXTRAS = 21;
     private static final int STORAGE = 22;
     private static final int QUEUE_USAGE = 23;
+    private static final int TOPIC_USAGE = 24;
     private static final int RESTORE_LOCK = 30;
     private static final int LEADER_EPOCHS = 31;
 
@@ -98,6 +100,7 @@ public final class AuxiliaryState {
     private final Map<Integer, IdempotencyTable> idempotencyTables = new ConcurrentSkipListMap<>();
     private final TreeMap<Integer, UsageByDay> usages = new TreeMap<>();
     private final TreeMap<Integer, QueueUsage> queueUsages = new TreeMap<>();
+    private final TreeMap<Integer, TopicUsage> topicUsages = new TreeMap<>();
     private final Map<Integer, NonceTable> nonceTables = new ConcurrentSkipListMap<>();
     private MetadataDocument metadata = MetadataDocument.NONE;
     private final TreeMap<Integer, ImportProgress> imports = new TreeMap<>();
@@ -168,16 +171,19 @@ public final class AuxiliaryState {
     }
 
     /** See {@link KeyspaceView#usageOf}. */
-    GroupUsage usageOf(int database, long keys, long nowSecond, long firstDay, long lastDay) {
+    GroupUsage usageOf(int database, Databases held, long nowSecond, long firstDay, long lastDay) {
         StorageByDay history = storage.find(database).orElseGet(() -> new StorageByDay(nowSecond));
         return new GroupUsage(
                 databases.isWritable(database),
                 Optional.ofNullable(ownerships.all().get(database)),
-                keys,
+                held.keyCount(database),
                 history.bytes(),
                 usage(database).between(firstDay, lastDay),
                 history.until(nowSecond).between(firstDay, lastDay),
-                queueUsage(database).between(firstDay, lastDay));
+                queueUsage(database).between(firstDay, lastDay),
+                topicUsage(database)
+                        .orElse(TopicUsage.NONE)
+                        .report(held.topics.totals(database), nowSecond, firstDay, lastDay));
     }
 
     RecordTable records() {
@@ -216,6 +222,7 @@ public final class AuxiliaryState {
             }
             usages.remove(database);
             queueUsages.remove(database);
+            topicUsages.remove(database);
             imports.remove(database);
             Optional.ofNullable(nonceTables.remove(database)).ifPresent(NonceTable::clear);
         }
@@ -377,6 +384,15 @@ public final class AuxiliaryState {
         queueUsages.compute(database, (_, _) -> now.isEmpty() ? null : now);
     }
 
+    /** Empty if the database has never had a record. */
+    Optional<TopicUsage> topicUsage(int database) {
+        return Optional.ofNullable(topicUsages.get(database));
+    }
+
+    void topicUsage(int database, TopicUsage now) {
+        topicUsages.put(database, now);
+    }
+
     void forEachQueue(IntPredicate isWanted, ObjIntConsumer<QueueUsage> visitor) {
         queueUsages.forEach((database, usage) -> {
             if (isWanted.test(database)) {
@@ -412,8 +428,8 @@ public final class AuxiliaryState {
      * auxiliary = (kind:u8 database:varint content)*
      * kind      = 1 scripts | 2 users | 3 idempotency keys | 4 usage | 5 metadata | 6 import | 7 ownership
      *           | 8 subscribers | 9 records | 10 copy of a record | 11 dropped ids | 20 nonces
-     *           | 21 script counts of the usage | 22 storage history | 23 usage of the queue | 30 restore lock
-     *           | 31 leader epochs
+     *           | 21 extras of the usage | 22 storage history | 23 usage of the queue | 24 usage of the topics
+     *           | 30 restore lock | 31 leader epochs
      * </pre>
      */
     public Consumer<ByteWriter> frozen() {
@@ -454,11 +470,12 @@ public final class AuxiliaryState {
         usages.forEach((database, used) -> {
             UsageByDay copy = used.copy();
             all.add(new Frozen(USAGE, database, copy::writeTo));
-            if (copy.hasScripts()) {
-                all.add(new Frozen(SCRIPT_COUNTS, database, copy::writeScriptsTo));
+            if (copy.hasExtras()) {
+                all.add(new Frozen(USAGE_EXTRAS, database, copy::writeExtrasTo));
             }
         });
         queueUsages.forEach((database, used) -> all.add(new Frozen(QUEUE_USAGE, database, used::writeTo)));
+        topicUsages.forEach((database, used) -> all.add(new Frozen(TOPIC_USAGE, database, used::writeTo)));
         storage.freeze((content, database) -> all.add(new Frozen(STORAGE, database, content)));
         nonceTables.forEach((database, nonces) -> all.add(new Frozen(NONCES, database, nonces.frozen())));
         MetadataDocument kept = metadata;
@@ -501,9 +518,10 @@ public final class AuxiliaryState {
                 case IDEMPOTENCY_KEYS -> idempotencyTableToChange(database).addFrom(in, 0);
                 case USAGE -> usages.put(database, UsageByDay.readFrom(in));
                 case NONCES -> noncesToChange(database).replace(in);
-                case SCRIPT_COUNTS -> usageToChange(database).readScriptsFrom(in);
+                case USAGE_EXTRAS -> usageToChange(database).readExtrasFrom(in);
                 case STORAGE -> storage.readFrom(database, in);
                 case QUEUE_USAGE -> queueUsage(database, QueueUsage.readFrom(in));
+                case TOPIC_USAGE -> topicUsage(database, TopicUsage.readFrom(in));
                 case METADATA ->
                     metadata = new MetadataDocument(in.varint(), in.bytes().copy());
                 case IMPORT -> imports.put(database, ImportProgress.readFrom(in));

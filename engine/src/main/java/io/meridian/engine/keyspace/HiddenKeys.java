@@ -14,10 +14,12 @@ import io.meridian.engine.segment.Segment;
 import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.engine.usage.MeteredKeyspace;
 import io.meridian.engine.usage.QueueUsage;
+import io.meridian.engine.usage.TopicUsage;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A database's hidden keyspace for one command. Its keys never expire, and cause no keyspace notifications. */
@@ -53,14 +55,22 @@ final class HiddenKeys implements MeteredKeyspace {
     }
 
     /** Runs an action that removes all hidden keys, and then puts the secrets back if this is the main group. */
-    static void keepingSecrets(GroupKeys group, int database, long version, Runnable removal) {
+    static void keepingSecrets(GroupKeys group, int database, long version, long nowMillis, Runnable removal) {
         DatabaseKeys before = group.databases().find(database);
         Bytes secrets = before == null ? Bytes.EMPTY : before.secrets();
         removal.run();
         group.auxiliary()
                 .queueUsage(database, group.auxiliary().queueUsage(database).with(QueueUsage.Status.EMPTY));
+        meterDisk(group, database, 0, nowMillis - group.aheadMillis());
         if (!secrets.isEmpty() && group.databases().isMain(database)) {
             group.atToChange(database, HiddenKeyspace.NUMBER).put(SECRETS, slotOf(SECRETS, secrets, version));
+        }
+    }
+
+    private static void meterDisk(GroupKeys group, int database, long bytes, long wallMillis) {
+        Optional<TopicUsage> usage = group.auxiliary().topicUsage(database);
+        if (usage.isPresent() || bytes > 0) {
+            group.auxiliary().topicUsage(database, usage.orElse(TopicUsage.NONE).withDiskBytes(bytes, wallMillis));
         }
     }
 
@@ -121,6 +131,20 @@ final class HiddenKeys implements MeteredKeyspace {
     public void append(Segment before, BatchHeader header, Bytes records) {
         requireMutation();
         group.effects().appended(new SegmentAppend(view.database, before, header, records));
+    }
+
+    @Override
+    public void meterProduced(BatchHeader header) {
+        requireMutation();
+        TopicUsage usage = group.auxiliary().topicUsage(view.database).orElse(TopicUsage.NONE);
+        group.auxiliary()
+                .topicUsage(view.database, usage.plusProduced(header.recordCount(), header.totalBytes(), nowMillis()));
+    }
+
+    @Override
+    public void meterDisk(long bytes) {
+        requireMutation();
+        meterDisk(group, view.database, bytes, nowMillis());
     }
 
     @Override

@@ -223,7 +223,7 @@ public final class MoveSteps {
         if (serving.isMain() && !now.isMain() && hasIncompleteHiddenKeys()) {
             // The source was lost during the copy. Hidden keys refer to each other, so a part of them is unusable.
             HiddenKeys.keepingSecrets(
-                    keys, database, version, () -> keys.flushes().drop(database, HiddenKeyspace.NUMBER));
+                    keys, database, version, nowMillis, () -> keys.flushes().drop(database, HiddenKeyspace.NUMBER));
         }
         if (serving.isMain() && !now.isMain()) {
             sealSegments();

@@ -10,6 +10,7 @@ import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.UsageByDay;
 import io.meridian.engine.usage.QueueUsage;
 import io.meridian.engine.usage.StorageByDay;
+import io.meridian.engine.usage.TopicUsage;
 import io.meridian.engine.value.Value;
 import io.meridian.engine.value.ValueTypes;
 import java.util.ArrayDeque;
@@ -27,9 +28,10 @@ import java.util.Queue;
  *       | 5 idempotency keys                           as in a snapshot, but added to the existing ones
  *       | 20 nonces                                    as in a snapshot
  *       | 6 bringsUsers:u8 copy                        the record of a managed database; see DatabaseCopy
- *       | 21 script counts of the preceding usage      as in a snapshot
+ *       | 21 extras of the preceding usage             as in a snapshot
  *       | 22 storage history                           see StorageByDay
  *       | 23 usage of the queue                        see QueueUsage
+ *       | 24 usage of the topics                       see TopicUsage
  * </pre>
  */
 final class MovedBatch {
@@ -40,9 +42,10 @@ final class MovedBatch {
     static final int USAGE = 4;
     static final int IDEMPOTENCY_KEYS = 5;
     static final int NONCES = 20;
-    static final int SCRIPT_COUNTS = 21;
+    static final int USAGE_EXTRAS = 21;
     static final int STORAGE = 22;
     static final int QUEUE_USAGE = 23;
+    static final int TOPIC_USAGE = 24;
     static final int RECORD = 6;
 
     /** Later expiries are unreachable, and are not shifted by the clock offset. */
@@ -85,8 +88,9 @@ final class MovedBatch {
                 case USERS -> keys.auxiliary().users(database, AclUsers.readFrom(in));
                 case USAGE -> keys.auxiliary().usage(database, UsageByDay.readFrom(in));
                 case NONCES -> keys.auxiliary().noncesToChange(database).replace(in);
-                case SCRIPT_COUNTS -> keys.auxiliary().usageToChange(database).readScriptsFrom(in);
+                case USAGE_EXTRAS -> keys.auxiliary().usageToChange(database).readExtrasFrom(in);
                 case QUEUE_USAGE -> keys.auxiliary().queueUsage(database, QueueUsage.readFrom(in));
+                case TOPIC_USAGE -> keys.auxiliary().topicUsage(database, TopicUsage.readFrom(in));
                 case STORAGE ->
                     keys.auxiliary()
                             .storage()

@@ -267,7 +267,8 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public void clearForRestore() {
-        HiddenKeys.keepingSecrets(keys, database, version, () -> keys.flushes().clearAll(database));
+        HiddenKeys.keepingSecrets(
+                keys, database, version, nowMillis(), () -> keys.flushes().clearAll(database));
         keys.auxiliary().scriptsToChange(database).libraries().clear();
         keys.auxiliary().importProgress(database, ImportProgress.NONE);
     }

@@ -302,8 +302,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     @Override
     public GroupUsage usageOf(int id, long firstDay, long lastDay) {
-        return keys.auxiliary()
-                .usageOf(id, keys.databases().keyCount(id), keys.wallSecond(nowMillis()), firstDay, lastDay);
+        return keys.auxiliary().usageOf(id, keys.databases(), keys.wallSecond(nowMillis()), firstDay, lastDay);
     }
 
     @Override

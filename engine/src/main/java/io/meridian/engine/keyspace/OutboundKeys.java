@@ -265,12 +265,15 @@ public final class OutboundKeys {
             batch.add(MovedBatch.USERS, auxiliary.users(database).copy()::writeTo);
             UsageByDay usage = auxiliary.usage(database).copy();
             batch.add(MovedBatch.USAGE, usage::writeTo);
-            if (hasLeft && usage.hasScripts()) {
-                batch.add(MovedBatch.SCRIPT_COUNTS, usage::writeScriptsTo);
+            if (hasLeft && usage.hasExtras()) {
+                batch.add(MovedBatch.USAGE_EXTRAS, usage::writeExtrasTo);
             }
             QueueUsage queue = auxiliary.queueUsage(database);
             if ((hasLeft || hasTakenHidden) && !queue.isEmpty()) {
                 batch.add(MovedBatch.QUEUE_USAGE, queue::writeTo);
+            }
+            if (hasLeft || hasTakenHidden) {
+                auxiliary.topicUsage(database).ifPresent(topics -> batch.add(MovedBatch.TOPIC_USAGE, topics::writeTo));
             }
             auxiliary.nonces(database).ifPresent(nonces -> batch.add(MovedBatch.NONCES, nonces.frozen()));
         }

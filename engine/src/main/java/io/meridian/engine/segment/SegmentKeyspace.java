@@ -9,6 +9,12 @@ public interface SegmentKeyspace extends HiddenKeyspace {
     /** Has the store write a batch at the end of a segment. This cannot be undone. */
     void append(Segment before, BatchHeader header, Bytes records);
 
+    /** Meters a batch of a producer's records. This cannot be undone. */
+    void meterProduced(BatchHeader header);
+
+    /** Meters the topics at this size from now on. This cannot be undone. */
+    void meterDisk(long bytes);
+
     /** Wakes the consumers that wait for a topic. */
     void topicChanged(long topic);
 

@@ -91,6 +91,9 @@ public final class PartitionLog {
         if (exceedsRetention(longer)) {
             reviewBy(state.nowMillis());
         }
+        if (!header.isControl()) {
+            state.meterProduced(header);
+        }
         state.notifyChange(topic, index);
         return header;
     }

@@ -41,6 +41,8 @@ public final class TopicState {
     /** Not in a table, so that it outlasts the refusal of a part of the operation. */
     private boolean isShortOfDisk;
 
+    private boolean hasChangedTotals;
+
     public TopicState(SegmentKeyspace keys, TopicLimits limits, List<TopicExtension> extensions) {
         this.keys = keys;
         this.limits = limits;
@@ -54,6 +56,10 @@ public final class TopicState {
             R done = operation.run(this);
             if (isShortOfDisk) {
                 extensions.forEach(extension -> extension.onShortOfDisk(this));
+            }
+            if (hasChangedTotals) {
+                long diskBytes = usedDiskBytes();
+                effects.add(() -> keys.meterDisk(diskBytes));
             }
             return done;
         });
@@ -140,6 +146,7 @@ public final class TopicState {
 
     public void changeTotals(UnaryOperator<TopicTotals> change) {
         tables.put(TopicSummary.TOTALS, Key.ROOT, change.apply(totals()));
+        hasChangedTotals = true;
     }
 
     /** A number that is higher than all earlier ones of this database. */
@@ -167,6 +174,11 @@ public final class TopicState {
         effects.add(() -> keys.append(segment, header, records));
         changeTotals(totals -> totals.plusSegments(segment.length() == 0 ? 1 : 0, header.totalBytes()));
         return segment.with(header);
+    }
+
+    /** Counts a batch as usage, unless the operation is undone. */
+    void meterProduced(BatchHeader header) {
+        effects.add(() -> keys.meterProduced(header));
     }
 
     /** Deletes the row of a segment that has had a {@link #write}, and with it the file. */

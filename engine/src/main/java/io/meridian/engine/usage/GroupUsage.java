@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param traffic meaningful only in the database's main group
  * @param byteSeconds in column 0, up to the time of the read
  * @param queue meaningful only in the database's main group
+ * @param topics likewise
  */
 public record GroupUsage(
         boolean isOpen,
@@ -27,7 +28,8 @@ public record GroupUsage(
         long bytes,
         UsageByDay traffic,
         DayTable byteSeconds,
-        QueueUsage queue) {
+        QueueUsage queue,
+        TopicUsage.Report topics) {
     public Bytes encoded() {
         ByteWriter out = new ByteWriter(128);
         out.u8(isOpen ? 1 : 0);
@@ -35,9 +37,10 @@ public record GroupUsage(
         out.varint(keys);
         out.varint(bytes);
         traffic.writeTo(out);
-        traffic.writeScriptsTo(out);
+        traffic.writeExtrasTo(out);
         byteSeconds.writeTo(out);
         queue.writeTo(out);
+        topics.writeTo(out);
         return out.toBytes();
     }
 
@@ -50,8 +53,15 @@ public record GroupUsage(
         long keys = in.varint();
         long bytes = in.varint();
         UsageByDay traffic = UsageByDay.readFrom(in);
-        traffic.readScriptsFrom(in);
+        traffic.readExtrasFrom(in);
         return new GroupUsage(
-                isOpen, ownership, keys, bytes, traffic, DayTable.readFrom(in, 1), QueueUsage.readFrom(in));
+                isOpen,
+                ownership,
+                keys,
+                bytes,
+                traffic,
+                DayTable.readFrom(in, 1),
+                QueueUsage.readFrom(in),
+                TopicUsage.Report.readFrom(in));
     }
 }

@@ -25,6 +25,7 @@ import io.meridian.engine.placement.Layout;
 import io.meridian.engine.queue.inspect.ReadOverview;
 import io.meridian.engine.segment.Segment;
 import io.meridian.engine.topic.admin.Maintain;
+import io.meridian.engine.usage.TopicUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,9 @@ class GroupTopicsTest {
         var _ = send(target, MoveCommands.line(Step.OPEN, "eu/0", revision, to));
         outbound.close();
         assertThat(arriving.segments(0)).hasSameSizeAs(segments).allMatch(Segment::isSealed);
+        TopicUsage.Report usage = target.usage();
+        assertThat(usage.produced().value(0, 0)).isEqualTo(PARTITIONS + 1);
+        assertThat(usage.diskBytes()).isEqualTo(arriving.totals(0).diskBytes());
         version = state.topics().segmentsVersion();
         var _ = adopt(topics, "us/0", to);
         assertThat(arriving.maintenance().of(0)).isEqualTo(dueMillis);

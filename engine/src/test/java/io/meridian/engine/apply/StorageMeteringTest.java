@@ -262,7 +262,7 @@ class StorageMeteringTest {
     void aMoveCountsEverySecondOnceAndCarriesTheHistory() {
         long start = second;
         long size = us.run("SET k v");
-        us.run("MERIDIAN USED n 1 5 6 7 8 9 " + FIRST_DAY + " 4");
+        us.run("MERIDIAN USED n 1 5 6 7 8 9 " + FIRST_DAY + " 4 3");
         second += DAY;
         OutboundKeys outbound = begin(us, eu, FIRST, MOVED);
         second += 100;
@@ -277,7 +277,7 @@ class StorageMeteringTest {
         second += 1_000;
 
         assertThat(eu.total()).isEqualTo(size * (second - start));
-        assertThat(eu.usage().traffic().on(FIRST_DAY)).isEqualTo(new Amounts(5, 6, 7, 8, 9, 4));
+        assertThat(eu.usage().traffic().on(FIRST_DAY)).isEqualTo(new Amounts(5, 6, 7, 8, 9, 4, 3));
         eu.run("MERIDIAN USED n 1 6 6 7 8 9 " + FIRST_DAY + " 5");
         assertThat(eu.usage().traffic().on(FIRST_DAY).scripts()).isEqualTo(5);
 
@@ -397,7 +397,7 @@ class StorageMeteringTest {
     @Test
     void theStoredFormatDoesNotChange() {
         us.run("SET k v");
-        us.run("MERIDIAN USED n 1 5 6 7 8 9 " + FIRST_DAY + " 4");
+        us.run("MERIDIAN USED n 1 5 6 7 8 9 " + FIRST_DAY + " 4 3");
         second += DAY + 5;
         OutboundKeys outbound = begin(us, eu, FIRST, MOVED);
         us.step(Step.LEAVE, MOVED);

@@ -16,7 +16,7 @@ class UsageByDayTest {
     private final UsageByDay usage = new UsageByDay();
 
     private static Amounts of(long reads) {
-        return new Amounts(reads, 2 * reads, 3, 4, 5, 0);
+        return new Amounts(reads, 2 * reads, 3, 4, 5, 0, 0);
     }
 
     @Test
@@ -28,7 +28,7 @@ class UsageByDayTest {
         usage.report(OTHER, 8, of(100), 101);
 
         assertThat(usage.on(100)).isEqualTo(of(10));
-        assertThat(usage.on(101)).isEqualTo(new Amounts(115, 230, 3, 4, 5, 0));
+        assertThat(usage.on(101)).isEqualTo(new Amounts(115, 230, 3, 4, 5, 0, 0));
         assertThat(usage.reportedBy(NODE, 7)).isEqualTo(of(25));
     }
 

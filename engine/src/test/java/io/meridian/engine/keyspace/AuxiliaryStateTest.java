@@ -26,7 +26,7 @@ class AuxiliaryStateTest {
         auxiliary.scriptsToChange(LAST).load(DIGEST, Bytes.of("return 1"));
         auxiliary.usersToChange(LAST).put(NAME, AclUser.NEW, Map.of());
         ByteWriter out = new ByteWriter(64);
-        auxiliary.usageToChange(LAST).report(NAME, 1, new UsageByDay.Amounts(1, 2, 3, 4, 5, 0), 6);
+        auxiliary.usageToChange(LAST).report(NAME, 1, new UsageByDay.Amounts(1, 2, 3, 4, 5, 0, 0), 6);
         var frozen = auxiliary.frozen();
         auxiliary.scriptsToChange(0).clear();
         auxiliary.usersToChange(0).put(NAME, AclUser.NEW, Map.of());

@@ -102,11 +102,11 @@ public final class Metering {
     /** Whether a database's group is not yet known to have all of its usage on this node. Takes no meter's lock. */
     public boolean isPending(int database) {
         Meter meter = meters.get(database);
-        // A group below feature level 3 never records the scripts.
+        // A group below feature level 3 never records the extras.
         return meter != null
                 && !amounts(traffic.of(database))
                         .since(meter.reported)
-                        .withScripts(0)
+                        .withoutExtras()
                         .equals(Amounts.NOTHING);
     }
 
@@ -168,8 +168,9 @@ public final class Metering {
                 Long.toString(total.receivedBytes()),
                 Long.toString(total.sentBytes()),
                 Long.toString(day)));
-        if (total.scripts() > 0) {
+        if (total.hasExtras()) {
             words.add(Long.toString(total.scripts()));
+            words.add(Long.toString(total.consumedRecords()));
         }
         return Args.of(words.toArray(String[]::new));
     }
@@ -227,7 +228,7 @@ public final class Metering {
                 return false;
             }
             Amounts all = amounts(traffic.of(database));
-            Amounts total = route.get().view().featureLevel() >= FeatureLevels.LEVEL_3 ? all : all.withScripts(0);
+            Amounts total = route.get().view().featureLevel() >= FeatureLevels.LEVEL_3 ? all : all.withoutExtras();
             if (!readRecorded(route.get())) {
                 // Other nodes still serve this node's clients, so their usage counts and the day must roll over.
                 long day = UsageByDay.dayOf(context.host().epochMicros() / 1_000);
@@ -284,7 +285,8 @@ public final class Metering {
                 sum.otherCommands(),
                 sum.readBytes(),
                 sum.writtenBytes(),
-                sum.scriptCommands());
+                sum.scriptCommands(),
+                sum.consumedRecords());
     }
 
     private static final class Report extends InternalBatch {

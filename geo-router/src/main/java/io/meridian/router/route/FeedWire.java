@@ -101,6 +101,7 @@ public final class FeedWire {
                 .setReceivedBytes(amounts.receivedBytes())
                 .setSentBytes(amounts.sentBytes())
                 .setScripts(amounts.scripts())
+                .setConsumedRecords(amounts.consumedRecords())
                 .build();
     }
 
@@ -111,6 +112,7 @@ public final class FeedWire {
                 used.getOthers(),
                 used.getReceivedBytes(),
                 used.getSentBytes(),
-                used.getScripts());
+                used.getScripts(),
+                used.getConsumedRecords());
     }
 }

@@ -12,7 +12,9 @@ import java.util.Objects;
  * Safe for any thread.
  */
 public final class NodeTraffic {
-    private final List<LoopTraffic> loops = new ArrayList<>();
+    // What request handlers count on threads of their own.
+    private final LoopTraffic handlers = new LoopTraffic();
+    private final List<LoopTraffic> loops = new ArrayList<>(List.of(handlers));
     // The totals at the time of each database's last release, and their sum, which includes removed databases.
     private final Map<Integer, Traffic.Sum> released = new HashMap<>();
     private Traffic.Sum allReleased = Traffic.Sum.NOTHING;
@@ -24,6 +26,11 @@ public final class NodeTraffic {
         LoopTraffic loop = new LoopTraffic();
         loops.add(loop);
         return loop;
+    }
+
+    /** Counts records of topics that are being sent to a client. */
+    public void consumed(int database, long records, long bytes) {
+        handlers.of(database).consumed(records, bytes);
     }
 
     public synchronized Traffic.Sum total() {

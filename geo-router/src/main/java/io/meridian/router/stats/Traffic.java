@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The bytes, socket calls and commands of one database's clients on one event loop. Only that loop writes, so counting
- * is a plain addition; any thread may read.
+ * is a plain addition; any thread may read. Consumed records are the exception, which any thread may count.
  *
  * <p>For HTTP, only bodies and events count, without headers and framing.
  */
@@ -25,6 +25,8 @@ public final class Traffic {
     private final AtomicLong writeCommands = new AtomicLong();
     private final AtomicLong otherCommands = new AtomicLong();
     private final AtomicLong scriptCommands = new AtomicLong();
+    private final AtomicLong consumedRecords = new AtomicLong();
+    private final AtomicLong consumedBytes = new AtomicLong();
     private final Activity activity = new Activity();
     // The sum at the last drain.
     private Sum drained = Sum.NOTHING;
@@ -56,6 +58,11 @@ public final class Traffic {
         activity.count(ActivityCounts.COMMANDS + spec.id(), 1);
     }
 
+    void consumed(long records, long bytes) {
+        consumedRecords.addAndGet(records);
+        consumedBytes.addAndGet(bytes);
+    }
+
     public Activity activity() {
         return activity;
     }
@@ -85,7 +92,9 @@ public final class Traffic {
                 readCommands.getAcquire(),
                 writeCommands.getAcquire(),
                 otherCommands.getAcquire(),
-                scriptCommands.getAcquire());
+                scriptCommands.getAcquire(),
+                consumedRecords.getAcquire(),
+                consumedBytes.getAcquire());
     }
 
     /**
@@ -94,6 +103,7 @@ public final class Traffic {
      * @param reads the number of socket reads
      * @param writes the number of socket writes
      * @param scriptCommands the read and write commands that run a script or function
+     * @param consumedBytes the size of the consumed records, which is also part of the written bytes
      */
     public record Sum(
             long readBytes,
@@ -103,8 +113,10 @@ public final class Traffic {
             long readCommands,
             long writeCommands,
             long otherCommands,
-            long scriptCommands) {
-        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0, 0);
+            long scriptCommands,
+            long consumedRecords,
+            long consumedBytes) {
+        public static final Sum NOTHING = new Sum(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
         public Sum plus(Sum other) {
             return new Sum(
@@ -115,7 +127,9 @@ public final class Traffic {
                     readCommands + other.readCommands,
                     writeCommands + other.writeCommands,
                     otherCommands + other.otherCommands,
-                    scriptCommands + other.scriptCommands);
+                    scriptCommands + other.scriptCommands,
+                    consumedRecords + other.consumedRecords,
+                    consumedBytes + other.consumedBytes);
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.meridian.kafka.api;
 
 import io.meridian.metadata.Database;
+import io.meridian.metadata.Limit;
 import java.util.Map;
 
 /**
@@ -16,6 +17,10 @@ public record TopicPolicies(TopicPolicy managed, Map<String, TopicPolicy> config
     }
 
     public TopicPolicy of(Database database) {
-        return database.isCreated() ? managed : configured.getOrDefault(database.name(), managed);
+        TopicPolicy policy = database.isCreated() ? managed : configured.getOrDefault(database.name(), managed);
+        return database.record()
+                .map(record -> Limit.TOPIC_DISK_BYTES.of(record.getLimits()))
+                .map(policy::withDiskBytes)
+                .orElse(policy);
     }
 }

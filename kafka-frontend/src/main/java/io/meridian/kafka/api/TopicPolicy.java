@@ -24,6 +24,10 @@ public record TopicPolicy(TopicLimits limits, boolean createsTopics, int default
         }
     }
 
+    TopicPolicy withDiskBytes(long quota) {
+        return new TopicPolicy(new TopicLimits(limits.partitions(), quota), createsTopics, defaultPartitions);
+    }
+
     /** These settings as the TOPIC commands carry them. */
     public CommandPolicy forCommands() {
         return new CommandPolicy(limits, createsTopics ? defaultPartitions : 0);

@@ -12,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * A client's access to the topics of its database. Its operations run in the client's router session, so quotas, moves,
  * sleep and draining apply. The caller checks the {@link #rights}.
  *
+ * <p>A request counts as one command: each write counts, and a read only if nothing of its request has counted yet. A
+ * {@link TopicOperation.Poll} never does.
+ *
  * <p>For one thread at a time, which may block. Operations fail with a CommandException; see {@link KafkaErrors}.
  */
 public interface TopicSession {
@@ -39,6 +42,15 @@ public interface TopicSession {
 
     /** Reads linearizably. Later reads of the session see at least this state. */
     <R> R readLatest(TopicOperation.Read<R> query);
+
+    /** Counts the request as a command, unless it has been counted. Throws if a quota refuses it. */
+    void countRequest();
+
+    /** Lets no further read count the request, because a write or {@link #countRequest} follows if it does anything. */
+    void exemptReads();
+
+    /** Meters records that are about to be sent to the client. */
+    void countConsumed(long records, long bytes);
 
     /** Reads the records of the segments that a query has found. */
     SegmentReader segments();

@@ -3,7 +3,6 @@ package io.meridian.kafka.fetch;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
-import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.KafkaErrors;
@@ -28,9 +27,6 @@ import org.apache.kafka.common.protocol.Errors;
 public record BatchFetcher(TopicSession session, FetchMemory memory) {
     private static final long WAIT_MILLIS_MAX = 60_000;
 
-    /** Looking for records is free. This empty query makes a fetch that has found some count as one command. */
-    private static final ReadBounds METERED = new ReadBounds(List.of());
-
     /** The errors that a later state may not give. */
     private static final Set<Errors> DOUBTFUL = EnumSet.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
@@ -49,7 +45,8 @@ public record BatchFetcher(TopicSession session, FetchMemory memory) {
         if (!loader.hasAny(positions, found)) {
             return found;
         }
-        var _ = session.read(METERED);
+        // Looking for records is free.
+        session.countRequest();
         return loader.load(positions, found).orElseGet(() -> {
             // Retention or compaction has removed a segment since it was found.
             List<FetchedBatches> again = find(positions);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.fetch;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.ReadPartitions;
@@ -76,12 +77,26 @@ public final class FetchApi {
     /** Reports a failure in each partition, because only there does it make clients back off and refresh metadata. */
     private static List<FetchedBatches> fetch(KafkaCall call, List<FetchPosition> positions, FetchOptions options) {
         try {
-            return new BatchFetcher(call.session(), call::reserve).fetch(positions, options);
+            List<FetchedBatches> fetched = new BatchFetcher(call.session(), call::reserve).fetch(positions, options);
+            for (int i = 0; i < fetched.size(); i++) {
+                Bytes batches = fetched.get(i).batches();
+                call.session().countConsumed(recordsFrom(positions.get(i).offset(), batches), batches.length());
+            }
+            return fetched;
         } catch (CommandException failed) {
             return Collections.nCopies(
                     positions.size(),
                     FetchedBatches.failed(KafkaErrors.of(failed, ApiKeys.FETCH).error()));
         }
+    }
+
+    /** The first batch may start before the offset, and the consumer then skips those records. */
+    private static long recordsFrom(long offset, Bytes batches) {
+        return Batches.split(batches).stream()
+                .map(BatchHeader::of)
+                .filter(header -> !header.isControl())
+                .mapToLong(header -> Math.min(header.recordCount(), header.endOffset() - offset))
+                .sum();
     }
 
     private static PartitionData partitionOf(FetchedBatches fetched, boolean isCommittedOnly) {

@@ -2,7 +2,6 @@
 package io.meridian.kafka.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.group.ReadOffsets;
 import io.meridian.engine.topic.rest.ConsumerInstance;
 import io.meridian.engine.topic.rest.ConsumerInstance.Name;
@@ -62,6 +61,7 @@ record ConsumerEndpoints(InstanceService instances) {
         Consumption consumption =
                 new Consumption(instances, call, name, settingsOf(call.request().headers()), topics);
         long waitMillis = Page.waitMillisOf(call, body);
+        call.session().exemptReads();
         var _ = call.requireTopics(topics.stream(), call.session().rights()::mayConsume);
         return consumption.run(waitMillis);
     }
@@ -163,9 +163,9 @@ record ConsumerEndpoints(InstanceService instances) {
         return RestJson.DONE;
     }
 
-    /** Calls to the leader bypass the session. An empty read holds the request to the database's quotas. */
+    /** Calls to the leader bypass the session. This holds the request to the database's quotas. */
     private static void meter(RestCall call) {
-        var _ = call.session().read(ReadTopics.named(List.of()));
+        call.session().countRequest();
     }
 
     Response list(RestCall call) {

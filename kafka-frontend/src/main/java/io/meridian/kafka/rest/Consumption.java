@@ -53,6 +53,7 @@ record Consumption(
                 Response response = page.toResponse(encoding);
                 call.holdMemory(2L * response.body().length);
                 if (claim(page.advances())) {
+                    page.countConsumed(call.session());
                     return response;
                 }
             } else {

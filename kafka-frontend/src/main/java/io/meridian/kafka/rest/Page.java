@@ -3,6 +3,7 @@ package io.meridian.kafka.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.meridian.http.Response;
+import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.fetch.FetchOptions;
 import io.meridian.kafka.fetch.FetchPosition;
 import io.meridian.kafka.fetch.FetchedRecords;
@@ -76,6 +77,15 @@ record Page(List<PartitionOffset> positions, List<FetchedRecords> results) {
                         .exception("partition " + positions.get(i).partition() + " of topic "
                                 + positions.get(i).topic().name() + ": " + reason);
             }
+        }
+    }
+
+    /** Meters the records, once it is certain that they are returned. */
+    void countConsumed(TopicSession session) {
+        for (FetchedRecords result : results) {
+            session.countConsumed(
+                    result.records().size(),
+                    result.records().stream().mapToLong(TopicRecord::bytes).sum());
         }
     }
 

@@ -158,6 +158,7 @@ record ProduceEndpoints(RecordProducer producer) {
     }
 
     private List<Produced> produce(RestCall call, List<NewRecord> records) {
+        call.session().exemptReads();
         return producer.produce(call.admin(), records, call::mayWait);
     }
 

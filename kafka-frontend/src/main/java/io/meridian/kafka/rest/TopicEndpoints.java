@@ -35,6 +35,7 @@ final class TopicEndpoints {
                     call, positions, Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
             page.throwIf(_ -> true);
             if (page.hasRecords() || page.advances().isEmpty() || !call.mayWait()) {
+                page.countConsumed(call.session());
                 return page.toResponse(encoding);
             }
             // The response cannot tell the client to skip aborted records, so they are skipped even after the timeout.

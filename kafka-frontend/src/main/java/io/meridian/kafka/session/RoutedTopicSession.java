@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.session;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.segment.SegmentReader;
+import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.kafka.api.KafkaNode;
 import io.meridian.kafka.api.TopicPolicy;
@@ -21,14 +23,31 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A {@link TopicSession} whose operations are internal commands of a router session. */
 public final class RoutedTopicSession implements TopicSession {
+    /** A query that does nothing but count. */
+    private static final ReadBounds NOTHING = new ReadBounds(List.of());
+
     private final KafkaNode node;
     private final CommandChannel channel;
     private final Set<TopicWatch> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean hasEndedWaits;
+    // These two are about the current request.
+    private volatile boolean isCounted;
+    private volatile boolean areReadsExempt;
 
     public RoutedTopicSession(KafkaNode node, CommandChannel channel) {
         this.node = node;
         this.channel = channel;
+    }
+
+    /** Starts the next request of a session that has several. */
+    public void startRequest() {
+        isCounted = false;
+        areReadsExempt = false;
+    }
+
+    /** Records that the request is a Redis command, which the router has counted. */
+    public void markCounted() {
+        isCounted = true;
     }
 
     @Override
@@ -64,12 +83,14 @@ public final class RoutedTopicSession implements TopicSession {
 
     @Override
     public <R> CompletableFuture<R> submit(TopicOperation<R> write) {
-        return execute(write, Consistency.SESSION).thenApply(reply -> TopicCommands.resultOf(write, reply));
+        isCounted = true;
+        return execute(TopicCommands.lineOf(write, policy().limits()), Consistency.SESSION)
+                .thenApply(reply -> TopicCommands.resultOf(write, reply));
     }
 
     @Override
     public <R> R write(TopicOperation<R> write) {
-        return run(write, Consistency.SESSION);
+        return runCounted(write, Consistency.SESSION);
     }
 
     @Override
@@ -82,15 +103,47 @@ public final class RoutedTopicSession implements TopicSession {
         return run(query, Consistency.LINEARIZABLE);
     }
 
-    /** Decodes the result on the caller's thread, so that a large one does not delay the event loop. */
-    private <R> R run(TopicOperation<R> operation, Consistency level) {
-        return TopicCommands.resultOf(operation, execute(operation, level).join());
+    private <R> R run(TopicOperation.Read<R> query, Consistency level) {
+        return isCounted || areReadsExempt || query instanceof TopicOperation.Poll
+                ? await(query, TopicCommands.unmeteredLineOf(query, policy().limits()), level)
+                : runCounted(query, level);
     }
 
-    private CompletableFuture<Reply> execute(TopicOperation<?> operation, Consistency level) {
+    /** After a refusal the request is still uncounted, so that a second attempt is refused too. */
+    private <R> R runCounted(TopicOperation<R> operation, Consistency level) {
+        R result = await(operation, TopicCommands.lineOf(operation, policy().limits()), level);
+        isCounted = true;
+        return result;
+    }
+
+    /** Decodes the result on the caller's thread, so that a large one does not delay the event loop. */
+    private <R> R await(TopicOperation<R> operation, Args line, Consistency level) {
+        return TopicCommands.resultOf(operation, execute(line, level).join());
+    }
+
+    private CompletableFuture<Reply> execute(Args line, Consistency level) {
         CompletableFuture<Reply> answered = new CompletableFuture<>();
-        channel.execute(TopicCommands.lineOf(operation, policy().limits()), level, answered::complete);
+        channel.execute(line, level, answered::complete);
         return answered;
+    }
+
+    @Override
+    public void countRequest() {
+        if (!isCounted) {
+            var _ = runCounted(NOTHING, Consistency.SESSION);
+        }
+    }
+
+    @Override
+    public void exemptReads() {
+        areReadsExempt = true;
+    }
+
+    @Override
+    public void countConsumed(long records, long bytes) {
+        if (records > 0) {
+            node.router().nodeTraffic().consumed(access().databaseId(), records, bytes);
+        }
     }
 
     @Override

@@ -44,7 +44,8 @@ public final class PartitionStreams implements PartitionReader {
 
     @Override
     public CompletableFuture<Reply> read(Args line, Access access, Queries queries) {
-        TopicSession session = new RoutedTopicSession(node, new Channel(access, queries));
+        RoutedTopicSession session = new RoutedTopicSession(node, new Channel(access, queries));
+        session.markCounted();
         return CompletableFuture.supplyAsync(() -> answer(line, session), Thread::startVirtualThread)
                 .exceptionally(PartitionStreams::errorOf);
     }
@@ -68,7 +69,10 @@ public final class PartitionStreams implements PartitionReader {
             return BUSY;
         }
         try {
-            return new StreamReplies(new CommittedRecords(session, timeoutMillis)).to(read);
+            StreamReplies replies = new StreamReplies(new CommittedRecords(session, timeoutMillis));
+            Reply reply = replies.to(read);
+            replies.countConsumed(session);
+            return reply;
         } finally {
             lane.release();
         }

@@ -8,6 +8,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.family.stream.PartitionRead;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.topic.model.PartitionKey;
+import io.meridian.kafka.api.TopicSession;
 import io.meridian.kafka.record.TopicRecord;
 import io.meridian.kafka.stream.CommittedRecords.Bounds;
 import java.util.ArrayDeque;
@@ -51,6 +52,11 @@ final class StreamReplies {
             case PartitionRead.Range range -> range(range, bounds.getFirst());
             case PartitionRead.Read read -> read(read, bounds);
         };
+    }
+
+    /** Meters the records of the reply that was built. */
+    void countConsumed(TopicSession session) {
+        session.countConsumed(count, bytes);
     }
 
     private Reply range(PartitionRead.Range range, Bounds bounds) {

@@ -137,6 +137,7 @@ public final class TransactionApis {
     private static EndTxnResponseData end(KafkaCall call, EndTxnRequestData request) {
         requireId(call, request.transactionalId());
         ProducerEpoch producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        call.session().exemptReads();
         // The number is stale only on a new connection to a lagging replica, and then the producer retries.
         long number = call.session().read(new ReadTransactionNumber(request.transactionalId()));
         var _ = write(call, new EndTransaction(request.transactionalId(), producer, number, request.committed()));

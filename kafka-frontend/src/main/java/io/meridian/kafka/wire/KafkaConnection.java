@@ -276,6 +276,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
         access.ifPresent(open().commands::access);
         Exchange exchange = new Exchange(port, peer(), slot.frame, access);
         slot.exchange = exchange;
+        open().topics.startRequest();
         HANDLERS.newThread(() -> run(slot, exchange)).start();
     }
 

@@ -25,7 +25,10 @@ public record DatabaseLimits(
         Long sleepAfterMillis,
 
         @Doc("How many messages its queue accepts per UTC day.") @Nullable
-        Long messagesPerDay) {
+        Long messagesPerDay,
+
+        @Doc("The size of its topics' records on one replica.") @Nullable
+        Long topicDiskBytes) {
     public static DatabaseLimits of(LimitsRecord limits) {
         return new DatabaseLimits(
                 Limit.MEMORY_BYTES.of(limits),
@@ -37,7 +40,8 @@ public record DatabaseLimits(
                 Limit.SCRIPT_STEPS.of(limits),
                 Limit.TIME_PER_MINUTE_MILLIS.of(limits),
                 Limit.SLEEP_AFTER_MILLIS.of(limits),
-                Limit.MESSAGES_PER_DAY.of(limits));
+                Limit.MESSAGES_PER_DAY.of(limits),
+                Limit.TOPIC_DISK_BYTES.of(limits));
     }
 
     public @Nullable Long valueOf(Limit limit) {
@@ -52,6 +56,7 @@ public record DatabaseLimits(
             case TIME_PER_MINUTE_MILLIS -> timePerMinuteMillis;
             case SLEEP_AFTER_MILLIS -> sleepAfterMillis;
             case MESSAGES_PER_DAY -> messagesPerDay;
+            case TOPIC_DISK_BYTES -> topicDiskBytes;
         };
     }
 }

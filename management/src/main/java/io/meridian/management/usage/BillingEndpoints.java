@@ -65,7 +65,16 @@ public final class BillingEndpoints {
             @Doc("The attempts to deliver messages.") long messageAttempts,
 
             @Doc("The size of the accepted messages' bodies.")
-            long messageBytes) {
+            long messageBytes,
+
+            @Doc("The records that topics have stored.") long producedRecords,
+
+            @Doc("The size of their batches.") long producedBytes,
+
+            @Doc("The records of topics that were sent to clients.")
+            long consumedRecords,
+
+            @Doc("The size of the topics on one replica.") BigDecimal diskByteHours) {
         static Usage of(UsageTotals totals) {
             Amounts traffic = totals.traffic();
             return new Usage(
@@ -78,18 +87,31 @@ public final class BillingEndpoints {
                     totals.byteHours(),
                     totals.queue().published(),
                     totals.queue().attempts(),
-                    totals.queue().bytes());
+                    totals.queue().bytes(),
+                    totals.topics().producedRecords(),
+                    totals.topics().producedBytes(),
+                    traffic.consumedRecords(),
+                    totals.diskByteHours());
         }
     }
 
     /** Amounts of money are decimal strings, so that no client rounds them. */
-    public record Cost(String requests, String bandwidth, String storage, String messages, String total) {
+    public record Cost(
+            String requests,
+            String bandwidth,
+            String storage,
+            String messages,
+            String records,
+            String disk,
+            String total) {
         static @Nullable Cost of(Optional<Prices.Cost> known) {
             return known.map(cost -> new Cost(
                             cost.requests().toPlainString(),
                             cost.bandwidth().toPlainString(),
                             cost.storage().toPlainString(),
                             cost.messages().toPlainString(),
+                            cost.records().toPlainString(),
+                            cost.disk().toPlainString(),
                             cost.total().toPlainString()))
                     .orElse(null);
         }
@@ -101,14 +123,18 @@ public final class BillingEndpoints {
             @JsonProperty("per_100k_requests") String per100kRequests,
             String perGibBandwidth,
             String perGibMonth,
-            @JsonProperty("per_100k_messages") String per100kMessages) {
+            @JsonProperty("per_100k_messages") String per100kMessages,
+            @JsonProperty("per_100k_records") String per100kRecords,
+            String perGibMonthOnDisk) {
         static @Nullable PriceList of(Optional<Prices> known) {
             return known.map(list -> new PriceList(
                             list.currency(),
                             list.per100kRequests().toPlainString(),
                             list.perGibBandwidth().toPlainString(),
                             list.perGibMonth().toPlainString(),
-                            list.per100kMessages().toPlainString()))
+                            list.per100kMessages().toPlainString(),
+                            list.per100kRecords().toPlainString(),
+                            list.perGibMonthOnDisk().toPlainString()))
                     .orElse(null);
         }
     }

@@ -17,7 +17,8 @@ final class StatementCsv {
     private static final String HEADER =
             "month,owner,database_id,database_name,state,incomplete,requests,read_requests,"
                     + "write_requests,script_requests,other_commands,bandwidth_bytes,byte_hours,messages,message_attempts,"
-                    + "message_bytes,currency,requests_cost,bandwidth_cost,storage_cost,messages_cost,total_cost";
+                    + "message_bytes,produced_records,produced_bytes,consumed_records,disk_byte_hours,currency,"
+                    + "requests_cost,bandwidth_cost,storage_cost,messages_cost,records_cost,disk_cost,total_cost";
 
     private static final String END_OF_ROW = "\r\n";
 
@@ -56,13 +57,23 @@ final class StatementCsv {
                     line.usage().queue().published(),
                     line.usage().queue().attempts(),
                     line.usage().queue().bytes(),
+                    line.usage().topics().producedRecords(),
+                    line.usage().topics().producedBytes(),
+                    traffic.consumedRecords(),
+                    line.usage().diskByteHours().toPlainString(),
                     statement.prices().map(Prices::currency).orElse(""));
             Stream<String> costs = statement
                     .costOf(List.of(line))
                     .map(cost -> Stream.of(
-                                    cost.requests(), cost.bandwidth(), cost.storage(), cost.messages(), cost.total())
+                                    cost.requests(),
+                                    cost.bandwidth(),
+                                    cost.storage(),
+                                    cost.messages(),
+                                    cost.records(),
+                                    cost.disk(),
+                                    cost.total())
                             .map(BigDecimal::toPlainString))
-                    .orElseGet(() -> Stream.of("", "", "", "", ""));
+                    .orElseGet(() -> Stream.of("", "", "", "", "", "", ""));
             csv.append(Stream.concat(usage, costs).map(String::valueOf).collect(Collectors.joining(",")))
                     .append(END_OF_ROW);
         }

@@ -43,6 +43,9 @@ final class UsageReports {
                                 "BANDWIDTH",
                                 "BYTE-HOURS",
                                 "MESSAGES",
+                                "PRODUCED",
+                                "CONSUMED",
+                                "DISK-BYTE-HOURS",
                                 Terminal.printable("COST " + currency)))
                 .toList();
     }
@@ -55,13 +58,17 @@ final class UsageReports {
                 usage.path("write_requests").asText(),
                 usage.path("script_requests").asText(),
                 usage.path("bandwidth_bytes").asText(),
-                usage.path("byte_hours")
-                        .decimalValue()
-                        .setScale(0, RoundingMode.HALF_EVEN)
-                        .toPlainString(),
+                rounded(usage.path("byte_hours")),
                 usage.path("messages").asText(),
+                usage.path("produced_records").asText(),
+                usage.path("consumed_records").asText(),
+                rounded(usage.path("disk_byte_hours")),
                 item.path("cost").path("total").asText("-"));
         return Stream.concat(Stream.of(first), figures).map(Terminal::printable).toList();
+    }
+
+    private static String rounded(JsonNode number) {
+        return number.decimalValue().setScale(0, RoundingMode.HALF_EVEN).toPlainString();
     }
 
     @Command(name = "usage", description = "Shows a database's usage and cost by day.", mixinStandardHelpOptions = true)

@@ -35,6 +35,12 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
             "The price of storing 1 GiB for a calendar month, with any number of replicas.");
     static final Setting<BigDecimal> MESSAGES = Setting.optional(
             "billing.per-100k-messages", PRICE, "The price of 100,000 messages of the queue. Retries are free.");
+    static final Setting<BigDecimal> RECORDS = Setting.optional(
+            "billing.per-100k-records", PRICE, "The price of producing or consuming 100,000 records of topics.");
+    static final Setting<BigDecimal> DISK = Setting.optional(
+            "billing.per-gib-month-on-disk",
+            PRICE,
+            "The price of keeping 1 GiB of records for a calendar month, with any number of replicas.");
     static final Setting<String> CURRENCY =
             Setting.withDefault("billing.currency", CODE, "USD", "The currency of prices and budgets.");
     static final Setting<Integer> THROTTLE = Setting.withDefault(
@@ -44,7 +50,8 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
             "How many commands per second this node runs for a database that has used up its monthly budget.");
 
     /** In documentation order. */
-    static final List<Setting<?>> ALL = List.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, CURRENCY, THROTTLE);
+    static final List<Setting<?>> ALL =
+            List.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, RECORDS, DISK, CURRENCY, THROTTLE);
 
     static BillingSettings of(Values values) {
         Prices prices = new Prices(
@@ -52,8 +59,11 @@ public record BillingSettings(Optional<Prices> prices, int throttledCommandsPerS
                 values.find(REQUESTS).orElse(BigDecimal.ZERO),
                 values.find(BANDWIDTH).orElse(BigDecimal.ZERO),
                 values.find(STORAGE).orElse(BigDecimal.ZERO),
-                values.find(MESSAGES).orElse(BigDecimal.ZERO));
-        boolean isPriced = Stream.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES).anyMatch(values::has);
+                values.find(MESSAGES).orElse(BigDecimal.ZERO),
+                values.find(RECORDS).orElse(BigDecimal.ZERO),
+                values.find(DISK).orElse(BigDecimal.ZERO));
+        boolean isPriced =
+                Stream.of(REQUESTS, BANDWIDTH, STORAGE, MESSAGES, RECORDS, DISK).anyMatch(values::has);
         return new BillingSettings(isPriced ? Optional.of(prices) : Optional.empty(), values.get(THROTTLE));
     }
 

@@ -5,6 +5,7 @@ import io.meridian.engine.topic.model.TopicLimits;
 import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.kafka.api.TopicPolicy;
 import io.meridian.metadata.HostPort;
+import io.meridian.metadata.Limit;
 import io.meridian.metadata.NodeId;
 import io.meridian.server.config.schema.Setting;
 import io.meridian.server.config.schema.SettingType;
@@ -28,7 +29,7 @@ public record KafkaSettings(
         long compactionBytesPerSecond,
         TopicPolicies policies) {
     private static final SettingType<Integer> PARTITION_COUNT = SettingType.count(1, 100_000);
-    private static final SettingType<Long> DISK_SIZE = SettingType.bytes("1KiB", "1024TiB");
+    private static final SettingType<Long> DISK_SIZE = LimitTypes.of(Limit.TOPIC_DISK_BYTES);
 
     static final Setting<HostPort> LISTEN = Setting.optional(
             "listen.kafka",
@@ -59,7 +60,10 @@ public record KafkaSettings(
             "The size of a configured database's records on one replica, beyond which producers are refused. If "
                     + "unset, only the disk limits it.");
     static final Setting<Long> MANAGED_DISK_BYTES = Setting.withDefault(
-            "kafka.managed-disk-bytes-max", DISK_SIZE, "1GiB", "The same for each managed database.");
+            "kafka.managed-disk-bytes-max",
+            DISK_SIZE,
+            "1GiB",
+            "The same for each managed database that has no quota of its own or from its plan.");
     static final Setting<Duration> IDLE_TIMEOUT = Setting.withDefault(
             "kafka.idle-timeout",
             SettingType.duration("1s", "1d"),

@@ -22,7 +22,7 @@ final class LimitTypes {
     /** Yields the limit's value in its own unit: bytes, milliseconds or a count. */
     static SettingType<Long> of(Limit limit) {
         return switch (limit) {
-            case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES ->
+            case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES, TOPIC_DISK_BYTES ->
                 SettingType.bytes(text(limit.min(), BYTES_OF), text(limit.max(), BYTES_OF));
             case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS, MESSAGES_PER_DAY ->
                 SettingType.longCount(limit.min(), limit.max());
@@ -48,7 +48,7 @@ final class LimitTypes {
     /** Writes a value as {@link #of} reads it; empty if no unit divides it. */
     static Optional<String> format(Limit limit, long value) {
         return switch (limit) {
-            case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES ->
+            case MEMORY_BYTES, REQUEST_BYTES, REPLY_BYTES, TOPIC_DISK_BYTES ->
                 value % 1_024 == 0 ? Optional.of(text(value, BYTES_OF)) : Optional.empty();
             case COMMANDS_PER_SECOND, COMMANDS_PER_DAY, CONNECTIONS, SCRIPT_STEPS, MESSAGES_PER_DAY ->
                 Optional.of(Long.toString(value));

@@ -55,7 +55,11 @@ public final class PlanSettings {
             row(
                     Limit.MESSAGES_PER_DAY,
                     "messages-per-day",
-                    "The daily message quota of its queue, in place of `queue.messages-per-day`."));
+                    "The daily message quota of its queue, in place of `queue.messages-per-day`."),
+            row(
+                    Limit.TOPIC_DISK_BYTES,
+                    "topic-disk-bytes",
+                    "The disk quota of its topics, in place of `kafka.managed-disk-bytes-max`."));
 
     /** In documentation order. */
     static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(

@@ -4,6 +4,7 @@ package io.meridian.server.node;
 import io.meridian.control.backup.database.DatabaseBackups;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.queue.model.QueueLimits;
+import io.meridian.kafka.api.TopicPolicies;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -26,6 +27,14 @@ record NodeDatabaseStates(NodeConfig config, Serving serving, DatabaseBackups ba
                         DatabaseIds.isCreated(record.getId())
                                 ? config.catalog().sleepAfter().toMillis()
                                 : 0);
+        TopicPolicies topics = config.kafka().policies();
+        long diskBytes = topics.configured()
+                .getOrDefault(record.getName(), topics.managed())
+                .limits()
+                .diskBytes();
+        if (diskBytes > 0) {
+            limits.setTopicDiskBytes(diskBytes);
+        }
         long messagesPerDay = config.queue()
                 .configured()
                 .getOrDefault(record.getName(), config.queue().standard())

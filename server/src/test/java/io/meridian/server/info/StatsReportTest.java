@@ -14,7 +14,7 @@ class StatsReportTest {
     private final Counters counters = new Counters(AllCommands.TABLE);
     private final AtomicLong read = new AtomicLong();
     private final StatsReport report =
-            new StatsReport(List::of, counters, () -> new Traffic.Sum(read.get(), 0, 0, 0, 0, 0, 0, 0));
+            new StatsReport(List::of, counters, () -> new Traffic.Sum(read.get(), 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
     @Test
     void closedConnectionsStillCountAsReceived() {

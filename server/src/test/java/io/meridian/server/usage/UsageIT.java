@@ -226,7 +226,7 @@ final class UsageIT {
                 .contains(",\"'=1+1, x\",active,false,1,0,1,")
                 .endsWith(",1.000000\r\n");
         assertThat(meridian.apply("database statement"))
-                .containsPattern("alice +\\(total\\) +0 +1 +0 +\\d+ +\\d+ +0 +1.000000");
+                .containsPattern("alice +\\(total\\) +0 +1 +0 +\\d+ +\\d+ +0 +0 +0 +0 +1.000000");
         assertThat(meridian.apply("database usage " + ManagementClient.idOf(database)))
                 .contains("COST USD", "1.000000");
         assertThat(alice.as("viewer", "viewer-key")

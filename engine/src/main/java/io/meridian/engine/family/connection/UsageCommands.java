@@ -36,7 +36,7 @@ public final class UsageCommands {
 
     private static final int DEFAULT_DAYS = 31;
 
-    /** The arguments of a report without a script count. */
+    /** The arguments of a report without the counts of feature level 3. */
     private static final int REPORT_ARGS = 10;
 
     /** The position of the first id in {@link #queryLine}. */
@@ -90,11 +90,11 @@ public final class UsageCommands {
     }
 
     /**
-     * {@code MERIDIAN USED node process reads writes others received sent day [scripts]}: a node reports a database's
-     * cumulative usage on that node, from the node's start to the end of the given day.
+     * {@code MERIDIAN USED node process reads writes others received sent day [scripts [records]]}: a node reports a
+     * database's cumulative usage on that node, from the node's start to the end of the given day.
      */
     private static Mutation report(Args args) {
-        if (args.count() > REPORT_ARGS + 1) {
+        if (args.count() > REPORT_ARGS + 2) {
             throw new CommandException(Errors.wrongArity("MERIDIAN|USED"));
         }
         boolean hasScripts = args.count() > REPORT_ARGS;
@@ -109,7 +109,8 @@ public final class UsageCommands {
                 args.longAt(6),
                 args.longAt(7),
                 args.longAt(8),
-                hasScripts ? args.longAt(REPORT_ARGS) : 0);
+                hasScripts ? args.longAt(REPORT_ARGS) : 0,
+                args.count() > REPORT_ARGS + 1 ? args.longAt(REPORT_ARGS + 1) : 0);
         long day = args.longAt(9);
         return (keys, _) -> {
             // The node's clock may be ahead of the group's.

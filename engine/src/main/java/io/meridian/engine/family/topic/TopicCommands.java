@@ -44,6 +44,11 @@ public final class TopicCommands {
         return COMMANDS.lineOf(kind, operation, LIMITS.encode(limits));
     }
 
+    /** Like {@link #lineOf}, but the query counts as no command, as if it were a {@link TopicOperation.Poll}. */
+    public static Args unmeteredLineOf(TopicOperation.Read<?> query, TopicLimits limits) {
+        return COMMANDS.lineOf(Kind.POLL, query, LIMITS.encode(limits));
+    }
+
     /** Decodes the reply to {@link #lineOf}; throws CommandException for an error. */
     public static <R> R resultOf(TopicOperation<R> operation, Reply reply) {
         return OperationCommands.resultOf(TopicOperations.resultCodecOf(operation), reply);

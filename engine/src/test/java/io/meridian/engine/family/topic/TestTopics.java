@@ -17,6 +17,7 @@ import io.meridian.engine.topic.TopicState;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.engine.usage.TopicUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,14 @@ public final class TestTopics {
 
     public TopicState state() {
         return TopicCommands.stateOf(redis.state().view(0, 0, redis.nowMillis(), 0), limits);
+    }
+
+    /** The usage of all days. */
+    public TopicUsage.Report usage() {
+        return redis.state()
+                .view(0, 0, redis.nowMillis(), 0)
+                .usageOf(0, 0, Long.MAX_VALUE)
+                .topics();
     }
 
     public Topic create(String name, int partitions) {
