@@ -3,11 +3,13 @@ package io.meridian.store.wire;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.meridian.proto.RaftFrame;
 import io.meridian.proto.RaftPeerGrpc;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -42,7 +44,7 @@ public final class Frames {
             try {
                 // Nothing else references the array, so the frame may alias it.
                 CodedInputStream input =
-                        UnsafeByteOperations.unsafeWrap(stream.readAllBytes()).newCodedInput();
+                        UnsafeByteOperations.unsafeWrap(readAll(stream)).newCodedInput();
                 input.enableAliasing(true);
                 RaftFrame frame = RaftFrame.parseFrom(input);
                 input.checkLastTagWas(0);
@@ -53,6 +55,18 @@ public final class Frames {
                         .withCause(e)
                         .asRuntimeException();
             }
+        }
+
+        /** Avoids {@code readAllBytes}, which reads into buffers of 16 KiB and then joins them. */
+        private static byte[] readAll(InputStream stream) throws IOException {
+            if (!(stream instanceof KnownLength)) {
+                return stream.readAllBytes();
+            }
+            byte[] bytes = new byte[stream.available()];
+            if (stream.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+                throw new EOFException("the frame is shorter than its length");
+            }
+            return bytes;
         }
     }
 }
