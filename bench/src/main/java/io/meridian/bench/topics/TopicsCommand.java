@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures Kafka topics beside three Kafka brokers: records produced and consumed per second, latency, Redis "
-                    + "reads meanwhile, and heap use. Takes about 4 minutes, and needs 15 GiB of disk space.",
+                    + "reads meanwhile, and heap use.",
             "Exit status: 0 if all targets are met, 1 if one is missed or a part fails, 75 if other processes "
                     + "disturbed the measurement."
         })
