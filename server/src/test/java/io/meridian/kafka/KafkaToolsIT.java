@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.server.testing.Program;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Kafka's console and admin tools, unchanged. */
+@Tag("long")
+class KafkaToolsIT {
+    private static final String TOPICS = "TopicCommand";
+    private static final String CONFIGS = "ConfigCommand";
+    private static final String PRODUCER = "ConsoleProducer";
+    private static final String CONSUMER = "consumer.ConsoleConsumer";
+    private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
+    private static final String OFFSETS = "GetOffsetShell";
+
+    @RegisterExtension
+    final KafkaFixture kafka = new KafkaFixture();
+
+    private final String topic = KafkaFixture.unique("tools");
+
+    @Test
+    void topicsAreCreatedGrownConfiguredAndDeleted() {
+        String named = " --topic " + topic;
+        assertThat(run(TOPICS, "--create --partitions 2 --replication-factor 3 --config retention.ms=60000" + named))
+                .contains("Created topic " + topic);
+        run(TOPICS, "--alter --partitions 3" + named);
+        assertThat(run(
+                        CONFIGS,
+                        "--alter --add-config cleanup.policy=[compact,delete] --delete-config retention.ms" + named))
+                .contains("Completed updating config");
+
+        assertThat(run(TOPICS, "--describe" + named))
+                .contains("PartitionCount: 3", "cleanup.policy=compact,delete", "Partition: 2")
+                .doesNotContain("retention.ms");
+        assertThat(run(CONFIGS, "--describe" + named)).contains("cleanup.policy=compact,delete sensitive=false");
+        assertThat(run(CONFIGS, "--describe --entity-type brokers --all")).contains("num.partitions=1");
+        assertThat(run(TOPICS, "--list").lines()).contains(topic);
+
+        run(TOPICS, "--delete" + named);
+        assertThat(run(TOPICS, "--list").lines()).doesNotContain(topic);
+    }
+
+    @Test
+    void aGroupConsumesIsDescribedAndStartsAgainAfterAReset() throws Exception {
+        createTopic();
+        String group = KafkaFixture.unique("tools");
+        String consume =
+                "--topic %s --group %s --from-beginning --formatter-property print.key=true".formatted(topic, group);
+        run(
+                KafkaJars.requireFetched(),
+                PRODUCER,
+                "k\tone\nk\ttwo\nk\tthree\n",
+                "--reader-property parse.key=true --compression-codec zstd --topic " + topic);
+
+        assertThat(run(OFFSETS, "--time latest --topic " + topic)).containsPattern(topic + ":[01]:3");
+        assertThat(run(CONSUMER, consume + " --max-messages 2").lines()).containsSequence("k\tone", "k\ttwo");
+        assertThat(run(GROUPS, "--list").lines()).contains(group);
+        assertThat(run(GROUPS, "--describe --group " + group)).containsPattern(topic + " +[01] +2 +3 +1 ");
+
+        assertThat(run(GROUPS, "--reset-offsets --to-earliest --execute --all-topics --group " + group))
+                .containsPattern(topic + " +[01] +0");
+        assertThat(run(CONSUMER, consume + " --max-messages 3 --command-property group.protocol=consumer")
+                        .lines())
+                .containsSequence("k\tone", "k\ttwo", "k\tthree");
+        assertThat(run(GROUPS, "--describe --state --group " + group)).contains("Empty");
+        assertThat(run(GROUPS, "--delete --group " + group)).contains("was successful");
+    }
+
+    private void createTopic() throws Exception {
+        try (Admin admin = kafka.clients().admin()) {
+            admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1))).all().get();
+        }
+    }
+
+    private String run(String tool, String arguments) {
+        return run(KafkaJars.requireFetched(), tool, "", arguments);
+    }
+
+    /** Returns the output of a tool that has succeeded. Some tools report a failure only in their output. */
+    private String run(KafkaJars jars, String tool, String input, String arguments) {
+        Program.Result result = jars.run(
+                "org.apache.kafka.tools." + tool,
+                input,
+                Stream.concat(
+                                Stream.of("--bootstrap-server", kafka.clients().bootstrap()),
+                                Stream.of(arguments.split(" ", -1)))
+                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(result.output()).doesNotContain("Exception", "Error");
+        return result.output();
+    }
+}
