@@ -440,7 +440,7 @@ final class NodeConfigBuilder {
                 ManagementSettings.of(values, tokens::ofAccount),
                 BillingSettings.of(values),
                 QueueSettings.of(values),
-                KafkaSettings.of(values, advertised(KafkaSettings.ADVERTISED)),
+                KafkaSettings.of(values, kafkaAddresses(node)),
                 PlacementSettings.of(values),
                 BackupSettingsReader.of(values, folder),
                 AdminSettings.of(values, tokens::ofOperator),
@@ -454,6 +454,12 @@ final class NodeConfigBuilder {
                 values.find(setting, region, node).ifPresent(address -> addresses.put(new NodeId(node), address));
             }
         }
+        return addresses;
+    }
+
+    private Map<NodeId, HostPort> kafkaAddresses(NodeId self) {
+        Map<NodeId, HostPort> addresses = advertised(KafkaSettings.ADVERTISED);
+        values.find(Settings.OWN_KAFKA_ADDRESS).ifPresent(own -> addresses.putIfAbsent(self, own));
         return addresses;
     }
 

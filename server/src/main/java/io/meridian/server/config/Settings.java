@@ -121,6 +121,11 @@ final class Settings {
             "The node's address as advertised to cluster-mode Redis clients, which learn of all "
                     + "nodes of the region that have one. If unset, each node advertises only itself, at the "
                     + "address that the client connected to.");
+    static final Setting<HostPort> OWN_KAFKA_ADDRESS = optional(
+            "kafka.advertised-address",
+            SettingType.PEER_ADDRESS,
+            "The address that this node advertises to Kafka clients if `regions` has none for it, as for a node that "
+                    + "has joined. A region's nodes may share the address of a load balancer.");
 
     static final Setting<String> REGION_LEADER = optional(
             "regions.<region>.leader",
@@ -431,6 +436,7 @@ final class Settings {
                             REGION_NODE,
                             REGION_RESP,
                             KafkaSettings.ADVERTISED,
+                            OWN_KAFKA_ADDRESS,
                             REGION_LEADER,
                             REGION_GROUPS,
                             INITIAL_CLUSTER_STATE,
