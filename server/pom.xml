@@ -220,8 +220,9 @@
       </resource>
     </resources>
     <!-- Builds the distribution in target/meridian: lib has all jars, native has this platform's libraries
-         extracted from them, bin has the launcher, licenses has the notices of the console's libraries, and the file
-         "built" has the start time of the build. The file "no-console" says why the console was left out, if it was. -->
+         extracted from them, bin has the launcher, licenses has the notices of the console's and Kafka's libraries,
+         and the file "built" has the start time of the build. The file "no-console" says why the console was left out,
+         if it was. -->
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -313,7 +314,19 @@
                   <patternset includes="META-INF/native/*.so"/>
                   <mapper type="flatten"/>
                 </unzip>
-                <mkdir dir="${project.build.directory}/meridian/licenses"/>
+                <!-- Kafka's codecs, which could not be loaded from a temporary directory that is mounted noexec. -->
+                <condition property="codecs.files" value="**/linux/amd64/*.so,**/Linux/x86_64/*.so">
+                  <os arch="amd64" name="linux"/>
+                </condition>
+                <condition property="codecs.files" value="**/linux/aarch64/*.so,**/Linux/aarch64/*.so">
+                  <os arch="aarch64" name="linux"/>
+                </condition>
+                <unzip dest="${project.build.directory}/meridian/native">
+                  <fileset dir="${project.build.directory}/meridian/lib" includes="lz4-java-*.jar,snappy-java-*.jar,zstd-jni-*.jar"/>
+                  <patternset includes="${codecs.files}"/>
+                  <mapper type="flatten"/>
+                </unzip>
+                <copy file="${project.basedir}/src/main/licenses/kafka.txt" todir="${project.build.directory}/meridian/licenses"/>
                 <unzip dest="${project.build.directory}/meridian/licenses">
                   <fileset dir="${project.build.directory}/meridian/lib" includes="meridian-console-*.jar"/>
                   <patternset includes="io/meridian/console/site/licenses.txt"/>
