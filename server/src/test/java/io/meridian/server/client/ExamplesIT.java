@@ -3,6 +3,9 @@ package io.meridian.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.kafka.KafkaClients;
+import io.meridian.kafka.KafkaFixture;
+import io.meridian.kafka.SaslUser;
 import io.meridian.queue.QueueClient;
 import io.meridian.queue.common.QueueToken;
 import io.meridian.server.testing.Await;
@@ -23,9 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +47,7 @@ final class ExamplesIT {
     @RegisterExtension
     private static final RunningCluster CLUSTER = new RunningCluster(ClusterPlan.threeRegions(1)
             .withRoundTripMillis(10)
+            .withKafka()
             .with("management: {token-key: " + "s".repeat(32) + "}\n"
                     + "queue: {destinations: {allow: '127.0.0.0/8, no-public'}}\n"));
 
@@ -339,6 +346,62 @@ final class ExamplesIT {
         } finally {
             // No delivery may reach the shop's port after it is closed.
             queue.post("/v2/meridian/pause", "").ok();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void clicksAreCountedOnceEvenIfTheGroupLosesItsOffsets() throws Exception {
+        KafkaFixture.awaitTopics(CLUSTER.get(), "us-1");
+        KafkaClients kafka = new SaslUser("default", LocalCluster.token("us"))
+                .on(KafkaClients.of(CLUSTER.get(), "us-1"), SaslUser.PLAIN);
+        try (Server site = Server.start(node(), "eu-1", example("clickstream/site.js"));
+                Client home = CLUSTER.get().client("us-1");
+                Admin admin = kafka.admin()) {
+            admin.createTopics(List.of(new NewTopic("page-clicks", 3, (short) 1)))
+                    .all()
+                    .get();
+            for (String visitor : List.of("ada", "grace", "edsger")) {
+                click(site, visitor, "/prices");
+            }
+            countClicksUntil(() -> home.run("ZSCORE clicks:pages /prices").equals("3"));
+
+            admin.deleteConsumerGroups(List.of("click-counters")).all().get();
+            for (String visitor : List.of("ada", "grace", "edsger")) {
+                click(site, visitor, "/docs");
+            }
+            countClicksUntil(() -> home.run("ZSCORE clicks:pages /docs").equals("3"));
+
+            assertThat(home.run("ZSCORE clicks:pages /prices")).isEqualTo("3");
+        }
+    }
+
+    private void click(Server site, String visitor, String page) {
+        assertThat(web.send("POST", site.url() + "/clicks?id=" + visitor, page).statusCode())
+                .isEqualTo(204);
+    }
+
+    /** Runs a counter in a region other than the database's home, and lets it leave its group afterwards. */
+    private static void countClicksUntil(BooleanSupplier isDone) throws IOException, InterruptedException {
+        Map<String, String> environment = new HashMap<>(environmentFor("ap-1"));
+        environment.put("KAFKA_BOOTSTRAP", CLUSTER.get().kafka("ap-1"));
+        try (ServerProcess counter = ServerProcess.start(line(node(), example("clickstream/count.js")), environment)) {
+            Await.until(counter::log, isDone);
+            counter.terminate();
+            assertThat(counter.awaitExit()).as(counter.log()).isZero();
+        }
+    }
+
+    @Test
+    void anOrderIsStoredWithItsEvent() throws Exception {
+        KafkaFixture.awaitTopics(CLUSTER.get(), "eu-1");
+        try (Server site = Server.start(node(), "eu-1", example("clickstream/site.js"));
+                Client home = CLUSTER.get().client("us-1")) {
+            assertThat(web.send("POST", site.url() + "/orders?id=42", "mug").statusCode())
+                    .isEqualTo(201);
+
+            assertThat(home.run("HGET order:42 item")).isEqualTo("mug");
+            assertThat(home.run("XRANGE topic:orders:0 - +")).contains("{\"id\":\"42\",\"item\":\"mug\"}");
         }
     }
 
