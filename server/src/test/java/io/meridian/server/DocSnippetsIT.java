@@ -33,7 +33,7 @@ final class DocSnippetsIT {
     private static final Path ROOT = Path.of("..");
     private static final Pattern SHELL =
             Pattern.compile("```sh\\n((?:(?!```).)*)```\\n(?:```\\n((?:(?!```).)*)```\\n)?", Pattern.DOTALL);
-    private static final Pattern PORT = Pattern.compile("\\b(63[789]9|80[89]0|8100)\\b");
+    private static final Pattern PORT = Pattern.compile("\\b(63[789]9|80[89]0|8100|9092|91[01]2)\\b");
     private static final Pattern PAUSE = Pattern.compile("\\bsleep [0-9.]+;?");
     private static final Pattern WAIT_TIMEOUT =
             Pattern.compile("\\b(MERIDIAN SYNC \\S+|WAIT(?:AOF [01])? [0-9]+) [0-9]+");
@@ -56,6 +56,7 @@ final class DocSnippetsIT {
             DemoCluster.Member first = cluster.in(REGIONS.get(i)).getFirst();
             PORTS.put("" + (6379 + 10 * i), port(first.resp()));
             PORTS.put("" + (8080 + 10 * i), port(first.rest()));
+            PORTS.put("" + (9092 + 10 * i), port(first.kafka()));
         }
     }
 
@@ -88,7 +89,7 @@ final class DocSnippetsIT {
     }
 
     @Test
-    void theRedisCliAndCurlSnippetsWork() throws IOException {
+    void theShellSnippetsWork() throws IOException {
         List<String> lines = new ArrayList<>();
         List<MatchResult> blocks = new ArrayList<>(blocks("README.md"));
         blocks.addAll(blocks("docs/clients.md"));
@@ -107,6 +108,9 @@ final class DocSnippetsIT {
             }
             if (line.contains("GET city")) {
                 assertThat(output).as(line).isEqualTo("Lisbon\n");
+            }
+            if (line.contains("# in ap-south: hello")) {
+                assertThat(output).as(line).startsWith("hello\nagain\n");
             }
         }
     }
@@ -170,6 +174,7 @@ final class DocSnippetsIT {
 
     private static String bash(String lines) {
         Program.require("redis-cli", "apt install redis-tools");
+        Program.require("kcat", "apt install kcat");
         Program.require("curl", "apt install curl");
         Program.Result result = Program.require("bash", "it is everywhere")
                 .run(Map.of("CURL_HOME", folder.toString()), "", "-c", withDemoPorts(lines));
