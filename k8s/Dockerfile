@@ -16,7 +16,7 @@ ENV JAVA_HOME=/opt/meridian/runtime LANG=C.UTF-8 PATH=/opt/meridian/bin:/opt/mer
 USER 10001:10001
 WORKDIR /opt/meridian
 VOLUME /data
-# Redis clients, HTTP clients, the console, other nodes, probes and metrics.
-EXPOSE 6379 8080 8000 7400 9400
+# Redis clients, HTTP clients, the console, Kafka clients (if listen.kafka is set), other nodes, probes and metrics.
+EXPOSE 6379 8080 8000 9092 7400 9400
 ENTRYPOINT ["/opt/meridian/bin/meridian"]
 CMD ["server", "--config", "/etc/meridian/node.yaml"]

@@ -9,6 +9,8 @@ resources:
   - services.yaml
   - poddisruptionbudget.yaml
   - networkpolicy.yaml
+# Uncomment to serve Kafka clients, here and in all overlays.
+# components: [../components/kafka]
 # The name ends with a hash of the content, so a change triggers a rolling restart.
 configMapGenerator:
   - name: meridian-config

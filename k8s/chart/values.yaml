@@ -95,10 +95,18 @@ persistence:
 console:
   enabled: false
 
+# Serves Kafka clients on port 9092, with the Service <fullname>-kafka. See ../README.md.
+kafka:
+  enabled: false
+  # The host:port at which clients outside Kubernetes reach that Service. All pods of this region then advertise it, to
+  # every client. If empty, each pod advertises its own DNS name.
+  externalAddress: ""
+
 service:
   resp: {type: ClusterIP, port: 6379, annotations: {}}
   rest: {type: ClusterIP, port: 80, annotations: {}}
   console: {type: ClusterIP, port: 8000, annotations: {}}
+  kafka: {type: ClusterIP, port: 9092, annotations: {}}
   peers: {annotations: {}}
 
 serviceAccount:
@@ -116,6 +124,8 @@ networkPolicy:
   enabled: true
   clients:
     - namespaceSelector: {matchLabels: {meridian.io/clients: "true"}}
+  # Who else may reach the Kafka port, such as {ipBlock: {cidr: 203.0.113.0/24}}.
+  kafkaClients: []
   # Nodes in other namespaces or Kubernetes clusters, such as {ipBlock: {cidr: 10.1.0.0/16}}.
   peers: []
   # Who may reach the admin port.

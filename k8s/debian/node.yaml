@@ -8,6 +8,7 @@ node: node-1
 data: /var/lib/meridian
 # Generated at installation; must be the same on all nodes. Anyone who can read it can run any admin operation.
 peer-secret-file: peer-secret
+# To serve Kafka clients, add kafka: "127.0.0.1:9092". See /usr/share/doc/meridian/kafka.md
 listen: {resp: "127.0.0.1:6379", rest: "127.0.0.1:8080", console: "127.0.0.1:8000", admin: "127.0.0.1:9400"}
 regions:
   local: {nodes: {node-1: "127.0.0.1:7400"}}

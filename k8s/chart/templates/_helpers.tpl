@@ -58,6 +58,18 @@ metadata:
 {{ ternary (printf "%s-tls" (include "meridian.fullname" .)) .Values.tls.existingSecret .Values.tls.certManager.enabled }}
 {{- end }}
 
+{{- /* The ports for clients, each with the appProtocol of its Service. */ -}}
+{{- define "meridian.clientPorts" -}}
+resp: redis
+rest: http
+{{- if .Values.console.enabled }}
+console: http
+{{- end }}
+{{- if .Values.kafka.enabled }}
+kafka: kafka
+{{- end }}
+{{- end }}
+
 {{- /* All regions, keyed by name, with defaults filled in. */ -}}
 {{- define "meridian.regions" -}}
 {{- $fullname := include "meridian.fullname" . }}
@@ -96,18 +108,26 @@ metadata:
 {{- $regions := dict }}
 {{- range $name, $region := include "meridian.regions" . | fromYaml }}
 {{- $nodes := dict }}
+{{- $brokers := dict }}
 {{- range until (int $region.initialVoters) }}
 {{- $pod := printf "%s-%d" $region.statefulSet . }}
 {{- $_ := set $nodes $pod (printf "%s.%s:7400" $pod $region.domain) }}
+{{- $_ = set $brokers $pod (printf "%s.%s:9092" $pod $region.domain) }}
 {{- end }}
 {{- if $nodes }}
 {{- $_ := set $regions $name (dict "nodes" $nodes) }}
+{{- if and $.Values.kafka.enabled (not $.Values.kafka.externalAddress) }}
+{{- $_ = set (get $regions $name) "kafka" $brokers }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- $config := dict "cluster" .Values.cluster "data" "/data" "regions" $regions }}
 {{- $_ := set $config "listen" (dict "admin" "0.0.0.0:9400") }}
 {{- if .Values.console.enabled }}
 {{- $_ = set $config.listen "console" "0.0.0.0:8000" }}
+{{- end }}
+{{- if .Values.kafka.enabled }}
+{{- $_ = set $config.listen "kafka" "0.0.0.0:9092" }}
 {{- end }}
 {{- $_ = set $config "timeouts" (dict "shutdown" "20s") }}
 {{- $_ = set $config "logging" (dict "format" "json") }}

@@ -13,7 +13,7 @@ spec:
   usages: [digital signature, server auth, client auth]
   dnsNames:
     - "*.{{ (include "meridian.ownRegion" . | fromYaml).domain }}"
-    {{- range ternary (list "resp" "rest" "console") (list "resp" "rest") .Values.console.enabled }}
+    {{- range include "meridian.clientPorts" . | fromYaml | keys | sortAlpha }}
     - {{ $fullname }}-{{ . }}
     - {{ $fullname }}-{{ . }}.{{ $.Release.Namespace }}.svc
     - {{ $fullname }}-{{ . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
@@ -21,4 +21,12 @@ spec:
     {{- range .Values.tls.certManager.extraDnsNames }}
     - {{ quote . }}
     {{- end }}
+  {{- if and .Values.kafka.enabled .Values.kafka.externalAddress }}
+  {{- $host := .Values.kafka.externalAddress | splitList ":" | first }}
+  {{- if regexMatch "^[0-9.]+$" $host }}
+  ipAddresses: [{{ quote $host }}]
+  {{- else }}
+    - {{ quote $host }}
+  {{- end }}
+  {{- end }}
 {{- end }}

@@ -20,6 +20,15 @@ spec:
         {{- if $.Values.console.enabled }}
         - port: console
         {{- end }}
+        {{- if $.Values.kafka.enabled }}
+        - port: kafka
+        {{- end }}
+    {{- if and $.Values.kafka.enabled .kafkaClients }}
+    - from:
+        {{- toYaml .kafkaClients | nindent 8 }}
+      ports:
+        - port: kafka
+    {{- end }}
     - from:
         {{- toYaml $peers | nindent 8 }}
       ports:

@@ -13,11 +13,7 @@ spec:
     - {name: peer, port: 7400, targetPort: peer}
     - {name: admin, port: 9400, targetPort: admin}
 {{- /* For the clients of this region. Any node serves any key. */}}
-{{- $ports := dict "resp" "redis" "rest" "http" }}
-{{- if .Values.console.enabled }}
-{{- $_ := set $ports "console" "http" }}
-{{- end }}
-{{- range $port, $protocol := $ports }}
+{{- range $port, $protocol := include "meridian.clientPorts" . | fromYaml }}
 {{- $service := get $.Values.service $port }}
 ---
 apiVersion: v1

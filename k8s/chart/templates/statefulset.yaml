@@ -64,6 +64,9 @@ spec:
             {{- if .Values.console.enabled }}
             - {name: console, containerPort: 8000}
             {{- end }}
+            {{- if .Values.kafka.enabled }}
+            - {name: kafka, containerPort: 9092}
+            {{- end }}
             - {name: peer, containerPort: 7400}
             - {name: admin, containerPort: 9400}
           {{- range $probe, $path := dict "startupProbe" "/livez" "livenessProbe" "/livez" "readinessProbe" "/readyz" }}
@@ -136,6 +139,10 @@ spec:
             - name: MERIDIAN_PEER_SECRET
               valueFrom:
                 secretKeyRef: {name: {{ .Values.auth.existingPeerSecret | quote }}, key: secret}
+            {{- if .Values.kafka.enabled }}
+            - name: MERIDIAN_KAFKA_ADVERTISED_ADDRESS
+              value: {{ .Values.kafka.externalAddress | default (printf "$(MERIDIAN_NODE).%s:9092" $own.domain) | quote }}
+            {{- end }}
             {{- with .Values.javaOptions }}
             - name: MERIDIAN_JAVA_OPTS
               value: {{ quote . }}

@@ -23,11 +23,14 @@ tls:
   certManager: {enabled: true, issuerRef: {name: ours, kind: ClusterIssuer}, extraDnsNames: [redis.example.com]}
 javaOptions: -XX:MaxRAMPercentage=60
 persistence: {size: 1Ti, storageClass: fast, annotations: {backup: never}}
+kafka: {enabled: true, externalAddress: "kafka.example.com:9094"}
 service:
+  kafka: {type: LoadBalancer, port: 9094}
   resp: {type: LoadBalancer, port: 6380, annotations: {internal: "true"}}
   peers: {annotations: {zone: north.example.com}}
 serviceAccount: {name: nodes, annotations: {role: backups}}
 networkPolicy:
+  kafkaClients: [{ipBlock: {cidr: 203.0.113.0/24}}]
   peers: [{ipBlock: {cidr: 10.1.0.0/16}}]
   extraEgress: [{ports: [{port: 443}]}]
 metrics:

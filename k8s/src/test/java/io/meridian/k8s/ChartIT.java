@@ -135,7 +135,7 @@ class ChartIT {
     void withAllValuesEveryKindAndFieldIsKnown() throws Exception {
         Manifests manifests = Chart.render("shop", "--values", Chart.ALL_VALUES);
 
-        assertThat(manifests.objects()).hasSize(12).allSatisfy(object -> {
+        assertThat(manifests.objects()).hasSize(13).allSatisfy(object -> {
             assertThat(object).isNotInstanceOf(GenericKubernetesResource.class);
             assertThat(UnknownFields.of(object)).isEmpty();
             assertThat(object.getMetadata().getLabels()).containsEntry("team", "shop");
@@ -228,6 +228,7 @@ class ChartIT {
         regions[0].name=us-east            | not among regions
         regions[0].name=local              | are those of meridian-local, not of meridian
         regions[0].name=a,regions[1].name=a | has a twice
+        kafka.externalAddress=host         | externalAddress
         tls.certManager.enabled=true       | issuerRef needs a name
         """)
     void wrongValuesAreRefused(String value, String message) throws Exception {

@@ -25,15 +25,20 @@ class ComposeIT {
         assertThat(services.properties()).hasSize(9).allSatisfy(entry -> {
             String name = entry.getKey();
             JsonNode service = entry.getValue();
-            assertThat(regions.findValuesAsText(name)).containsExactly(name + ":7400");
             assertThat(service.path("environment").path("MERIDIAN_NODE").asText())
                     .isEqualTo(name);
             assertThat(service.path("image").asText()).isEqualTo(image);
             assertThat(service.path("volumes").findValuesAsText("source"))
                     .containsExactly(name, CONFIG.toAbsolutePath().toString());
             assertThat(service.path("ports").findValuesAsText("host_ip"))
-                    .hasSize(4)
+                    .hasSize(5)
                     .containsOnly("127.0.0.1");
+            JsonNode kafka = service.path("ports").path(4);
+            assertThat(kafka.path("target").asInt()).isEqualTo(9092);
+            assertThat(regions.findValuesAsText(name))
+                    .containsExactly(
+                            name + ":7400",
+                            "127.0.0.1:" + kafka.path("published").asText());
         });
         assertThat(services.findValuesAsText("published")).doesNotHaveDuplicates();
     }

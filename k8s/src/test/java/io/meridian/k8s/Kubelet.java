@@ -83,6 +83,7 @@ final class Kubelet {
             return "a-secret-of-a-test";
         }
         Map<String, String> fields = new HashMap<>(Map.of("metadata.name", pod));
+        fields.put("metadata.namespace", manifests.statefulSet().getMetadata().getNamespace());
         manifests
                 .statefulSet()
                 .getSpec()
