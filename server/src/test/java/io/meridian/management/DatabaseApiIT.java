@@ -393,6 +393,9 @@ final class DatabaseApiIT {
                         "UPSTASH_REDIS_REST_URL",
                         "UPSTASH_REDIS_REST_TOKEN",
                         "REDIS_URL",
+                        "UPSTASH_KAFKA_REST_URL",
+                        "UPSTASH_KAFKA_REST_USERNAME",
+                        "UPSTASH_KAFKA_REST_PASSWORD",
                         "QSTASH_URL",
                         "QSTASH_TOKEN");
         JsonNode database = alice.get("/v2/redis/databases?credentials=show&search=pwned")

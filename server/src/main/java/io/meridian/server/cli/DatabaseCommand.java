@@ -183,6 +183,7 @@ public final class DatabaseCommand implements Runnable {
                 JsonNode token = api.lastError().path("rest_token");
                 if (token.isTextual()) {
                     out().println("UPSTASH_REDIS_REST_TOKEN=" + Terminal.printable(token.asText()));
+                    out().println(DatabasePrinter.kafkaPassword(token.asText()));
                     out().println(DatabasePrinter.queueToken(id.toLowerCase(Locale.ROOT), token.asText()));
                     out().flush();
                 }

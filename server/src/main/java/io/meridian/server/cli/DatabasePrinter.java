@@ -103,7 +103,27 @@ final class DatabasePrinter {
             out.println(Terminal.assignment(
                     "SIGNING_KEY", database.path(prefix + "signing_key").asText()));
         }
+        kafkaEnvironment(database, isReadOnly && !token.isEmpty() ? "default_ro" : "default", token, out);
         queueEnvironment(database, out, err);
+    }
+
+    /** The user name and password are also those for SASL. */
+    private static void kafkaEnvironment(JsonNode database, String user, String token, PrintWriter out) {
+        if (database.has("kafka_endpoint")) {
+            out.println(Terminal.assignment(
+                    "KAFKA_BOOTSTRAP_SERVERS", database.path("kafka_endpoint").asText()));
+        }
+        out.println(Terminal.assignment(
+                "UPSTASH_KAFKA_REST_URL", database.path("rest_url").asText()));
+        out.println(Terminal.assignment(
+                "UPSTASH_KAFKA_REST_USERNAME", database.path("name").asText() + "/" + user));
+        if (!token.isEmpty()) {
+            out.println(kafkaPassword(token));
+        }
+    }
+
+    static String kafkaPassword(String token) {
+        return Terminal.assignment("UPSTASH_KAFKA_REST_PASSWORD", token);
     }
 
     private static void queueEnvironment(JsonNode database, PrintWriter out, PrintWriter err) {
