@@ -25,6 +25,7 @@ import io.meridian.management.redis.DatabaseLookup;
 import io.meridian.management.redis.DatabaseOptions;
 import io.meridian.management.redis.DatabaseStates;
 import io.meridian.management.redis.DatabaseViews;
+import io.meridian.management.redis.KafkaClusterEndpoints;
 import io.meridian.management.redis.OptionEndpoints;
 import io.meridian.management.redis.QueueUserEndpoints;
 import io.meridian.management.redis.QueueUsers;
@@ -97,6 +98,7 @@ public final class ManagementApi {
         endpoints.addAll(settings.endpoints());
         QueueUsers queueUsers = new QueueUsers(databases, views, node.states(), options.regions());
         endpoints.addAll(new QueueUserEndpoints(lookup, changes, settings, queueUsers, config.plans()).endpoints());
+        endpoints.addAll(new KafkaClusterEndpoints(lookup, changes, views, config.plans()).endpoints());
         endpoints.addAll(new CredentialEndpoints(lookup, databases, store).endpoints());
         endpoints.addAll(new OptionEndpoints(options, node.region()).endpoints());
         endpoints.addAll(new AccountEndpoints(accounts, trail).endpoints());

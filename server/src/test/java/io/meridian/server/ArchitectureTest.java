@@ -93,7 +93,7 @@ final class ArchitectureTest {
             kafka.maintenance kafka.session
             kafka.leader kafka.compaction kafka.group.shard kafka.group kafka.transaction
             kafka.instance kafka.rest kafka.stream
-            kafka.sasl kafka.wire kafka
+            kafka.sasl kafka.wire kafka.manage kafka
 
             management.json management.identity management.audit management.api management.account management.plan
             management.cluster

@@ -168,7 +168,8 @@ public record TopicAdmin(TopicSession session, Audit audit, String from) {
         });
     }
 
-    private AuditEvent eventOf(String what) {
+    /** The start of an action by the session's user, for the audit log. */
+    public AuditEvent eventOf(String what) {
         return new AuditEvent(
                 AuditEvent.Kind.COMMAND,
                 session.access().user(),

@@ -48,6 +48,18 @@ public final class RecordProducer {
      * @param mayWait whether the client still waits for the outcome
      */
     public List<Produced> produce(TopicAdmin admin, List<NewRecord> records, BooleanSupplier mayWait) {
+        int database = admin.session().access().databaseId();
+        int slot = acquireSlot(database);
+        try {
+            long nonce = ThreadLocalRandom.current().nextLong();
+            return produce(admin, records, new AppendAll.Id(router.self(), slot, nonce), mayWait);
+        } finally {
+            releaseSlot(database, slot);
+        }
+    }
+
+    /** The same with an id that the client can repeat. It must not name a node. */
+    public List<Produced> produce(TopicAdmin admin, List<NewRecord> records, AppendAll.Id id, BooleanSupplier mayWait) {
         if (records.isEmpty()) {
             return List.of();
         }
@@ -56,15 +68,7 @@ public final class RecordProducer {
         RecordBatches batches =
                 new RecordBatches(TimeUnit.MICROSECONDS.toMillis(router.host().epochMicros()));
         records.forEach(record -> batches.add(Objects.requireNonNull(topics.get(record.topic())), record));
-        int database = admin.session().access().databaseId();
-        int slot = acquireSlot(database);
-        try {
-            AppendAll.Id id = new AppendAll.Id(
-                    router.self(), slot, ThreadLocalRandom.current().nextLong());
-            return batches.producedBy(appendUntilKnown(admin.session(), new AppendAll(id, batches.build()), mayWait));
-        } finally {
-            releaseSlot(database, slot);
-        }
+        return batches.producedBy(appendUntilKnown(admin.session(), new AppendAll(id, batches.build()), mayWait));
     }
 
     private Map<String, Topic> topicsOf(TopicAdmin admin, List<String> names) {

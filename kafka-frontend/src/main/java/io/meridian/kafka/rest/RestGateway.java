@@ -60,10 +60,10 @@ public final class RestGateway {
     private volatile boolean hasEndedWaits;
 
     /** @param responseBytesMax the budget for the records from which responses are being built */
-    public RestGateway(KafkaNode node, InstanceService instances, long responseBytesMax) {
+    public RestGateway(KafkaNode node, RecordProducer producer, InstanceService instances, long responseBytesMax) {
         this.node = node;
         this.responseMemory = new SharedBudget(responseBytesMax);
-        ProduceEndpoints produce = new ProduceEndpoints(new RecordProducer(node.router()));
+        ProduceEndpoints produce = new ProduceEndpoints(producer);
         ConsumerEndpoints consumers = new ConsumerEndpoints(instances);
         this.routes = Routes.of(
                 route(GET_OR_POST, "/produce", produce::produce),

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class ApiDispatcher {
     public static final int BODY_BYTES_MAX = 32 << 10;
 
+    /** For a body with a record. */
+    public static final int LARGE_BODY_BYTES_MAX = 256 << 10;
+
     /** Marks an answer from records that may be outdated. */
     public static final String STALE_HEADER = "Meridian-Stale";
 
@@ -80,7 +83,11 @@ public final class ApiDispatcher {
                 routes.add(
                         endpoint.isMounted()
                                 ? Route.mounted(methods, binding.path(), authenticator)
-                                : Route.authenticated(methods, binding.path(), BODY_BYTES_MAX, authenticator));
+                                : Route.authenticated(
+                                        methods,
+                                        binding.path(),
+                                        endpoint.takesLargeBody() ? LARGE_BODY_BYTES_MAX : BODY_BYTES_MAX,
+                                        authenticator));
             }
         }
         return Routes.of(routes.toArray(Route[]::new));

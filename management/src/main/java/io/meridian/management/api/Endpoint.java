@@ -27,6 +27,7 @@ import java.util.function.Function;
  * @param name the {@code operationId}, which also names the operation in the node's audit log
  * @param allowsDatabaseTokens whether a database's token may call it, for that database
  * @param isMounted whether the handler runs before the body is read, and returns a takeover
+ * @param takesLargeBody see {@link Builder#takesLargeBody}
  * @param body empty if it takes none
  * @param result the shape of a JSON result; empty if only {@code rawTypes} describe the result
  * @param rawTypes the content types of a result that the handler renders itself
@@ -38,6 +39,7 @@ public record Endpoint(
         Permission permission,
         boolean allowsDatabaseTokens,
         boolean isMounted,
+        boolean takesLargeBody,
         List<Binding> bindings,
         List<Parameter> parameters,
         Optional<Shape> body,
@@ -66,6 +68,7 @@ public record Endpoint(
         private final List<Parameter> parameters = new ArrayList<>();
         private boolean allowsDatabaseTokens;
         private boolean isMounted;
+        private boolean takesLargeBody;
 
         private Builder(String name, String summary, Permission permission) {
             this.name = name;
@@ -77,6 +80,12 @@ public record Endpoint(
         /** Lets a database's token call it. The handler must then show nothing but that token's database. */
         public Builder allowsDatabaseTokens() {
             allowsDatabaseTokens = true;
+            return this;
+        }
+
+        /** Allows a body of {@link ApiDispatcher#LARGE_BODY_BYTES_MAX}, with strings of any length. */
+        public Builder takesLargeBody() {
+            takesLargeBody = true;
             return this;
         }
 
@@ -169,6 +178,7 @@ public record Endpoint(
                     permission,
                     allowsDatabaseTokens,
                     isMounted,
+                    takesLargeBody,
                     List.copyOf(bindings),
                     List.copyOf(parameters),
                     body,
@@ -176,15 +186,16 @@ public record Endpoint(
                     List.copyOf(rawTypes),
                     checked);
         }
-    }
 
-    private static <B> B read(ApiCall call, Shape shape, Class<B> type) {
-        JsonNode body = ApiErrors.validated(() -> {
-            JsonNode parsed = Json.parse(call.request().body());
-            shape.check(parsed, "");
-            return parsed;
-        });
-        return Json.convert(body, type);
+        private <B> B read(ApiCall call, Shape shape, Class<B> type) {
+            JsonNode body = ApiErrors.validated(() -> {
+                byte[] bytes = call.request().body();
+                JsonNode parsed = takesLargeBody ? Json.parseLarge(bytes) : Json.parse(bytes);
+                shape.check(parsed, "");
+                return parsed;
+            });
+            return Json.convert(body, type);
+        }
     }
 
     private static Response json(Object value) {

@@ -20,7 +20,12 @@ public enum AuditAction {
     RESET_SLOW_LOG(40, "Reset Slow Log"),
     KILL_CLIENT(41, "Kill Client"),
     CREATE_KAFKA_CREDENTIAL(50, "Create Kafka Credential"),
-    DELETE_KAFKA_CREDENTIAL(51, "Delete Kafka Credential");
+    DELETE_KAFKA_CREDENTIAL(51, "Delete Kafka Credential"),
+    CREATE_TOPIC(52, "Create Kafka Topic"),
+    UPDATE_TOPIC(53, "Update Kafka Topic"),
+    DELETE_TOPIC(54, "Delete Kafka Topic"),
+    RESET_OFFSETS(55, "Reset Consumer Offsets"),
+    DELETE_CONSUMER_GROUP(56, "Delete Consumer Group");
 
     private final int number;
     private final String title;

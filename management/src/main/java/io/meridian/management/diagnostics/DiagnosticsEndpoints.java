@@ -10,7 +10,6 @@ import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Endpoint;
 import io.meridian.management.audit.AuditAction;
-import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.json.Doc;
 import io.meridian.management.redis.DataAccess;
@@ -132,7 +131,7 @@ public final class DiagnosticsEndpoints {
         DataGrant grant = openForChange(call, "SLOWLOG", "RESET");
         Answers answers = diagnostics.resetSlowLog(grant.access().databaseId());
         record(call, grant, "SLOWLOG RESET", AuditEvent.Result.DONE);
-        recordForOwner(call, grant, AuditAction.RESET_SLOW_LOG, grant.record().getLabel());
+        DataAccess.audit(call, grant, AuditAction.RESET_SLOW_LOG, grant.record().getLabel());
         return new SlowLogReset(List.copyOf(answers.byNode().keySet()), answers.missingNodes());
     }
 
@@ -160,7 +159,7 @@ public final class DiagnosticsEndpoints {
         String command = "CLIENT KILL ID " + id;
         if (node.isPresent()) {
             record(call, grant, command, AuditEvent.Result.DONE);
-            recordForOwner(call, grant, AuditAction.KILL_CLIENT, "client " + id + " on " + node.get());
+            DataAccess.audit(call, grant, AuditAction.KILL_CLIENT, "client " + id + " on " + node.get());
             return new KilledClient(node.get());
         }
         if (answers.missingNodes().isEmpty()) {
@@ -251,17 +250,5 @@ public final class DiagnosticsEndpoints {
                 command,
                 result,
                 ""));
-    }
-
-    /** The owner's log keeps only its latest entries, so a database's token must not be able to push others out. */
-    private static void recordForOwner(ApiCall call, DataGrant grant, AuditAction action, String detail) {
-        if (call.principal().token().isEmpty()) {
-            String owner = grant.record().getOwner();
-            call.auditWithoutStalling(
-                    owner.isEmpty() ? Owners.OPERATORS : owner,
-                    action,
-                    grant.record().getUuid(),
-                    detail);
-        }
     }
 }

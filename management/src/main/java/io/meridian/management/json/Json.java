@@ -25,26 +25,31 @@ public final class Json {
     private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =
             new PropertyNamingStrategies.SnakeCaseStrategy();
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(DEPTH_MAX)
-                            .maxStringLength(STRING_CHARS_MAX)
-                            .maxNameLength(STRING_CHARS_MAX)
-                            .maxNumberLength(NUMBER_CHARS_MAX)
-                            .build())
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    // Otherwise the field names that clients send would stay in a shared table.
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .build())
-            .propertyNamingStrategy(NAMES)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
+    private static final ObjectMapper MAPPER = mapperFor(STRING_CHARS_MAX);
+    private static final ObjectMapper LONG_STRINGS = mapperFor(Integer.MAX_VALUE);
 
     private Json() {}
+
+    private static ObjectMapper mapperFor(int stringCharsMax) {
+        return JsonMapper.builder(JsonFactory.builder()
+                        .streamReadConstraints(StreamReadConstraints.builder()
+                                .maxNestingDepth(DEPTH_MAX)
+                                .maxStringLength(stringCharsMax)
+                                .maxNameLength(STRING_CHARS_MAX)
+                                .maxNumberLength(NUMBER_CHARS_MAX)
+                                .build())
+                        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                        // Otherwise the field names that clients send would stay in a shared table.
+                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                        .build())
+                .propertyNamingStrategy(NAMES)
+                .defaultPropertyInclusion(
+                        JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .build();
+    }
 
     static String nameOf(RecordComponent component) {
         JsonProperty explicit = component.getAccessor().getAnnotation(JsonProperty.class);
@@ -57,8 +62,17 @@ public final class Json {
      * @throws IllegalArgumentException if it is malformed; the message quotes nothing from it
      */
     public static JsonNode parse(byte[] body) {
+        return parse(MAPPER, body);
+    }
+
+    /** Like {@link #parse(byte[])}, but only the body's size limits its strings. */
+    public static JsonNode parseLarge(byte[] body) {
+        return parse(LONG_STRINGS, body);
+    }
+
+    private static JsonNode parse(ObjectMapper mapper, byte[] body) {
         try {
-            JsonNode value = MAPPER.readTree(body);
+            JsonNode value = mapper.readTree(body);
             return value.isMissingNode() || value.isNull() ? MAPPER.createObjectNode() : value;
         } catch (StreamConstraintsException _) {
             throw new IllegalArgumentException("the body exceeds a limit: %d levels, strings of %d characters, "

@@ -2,7 +2,8 @@
 /**
  * The routes below {@code /v2/kafka}, where a database is a Kafka cluster.
  *
- * <p>Start reading at {@link io.meridian.management.kafka.CredentialEndpoints}.
+ * <p>Start reading at {@link io.meridian.management.kafka.TopicEndpoints}. The routes of the cluster itself are in
+ * {@link io.meridian.management.redis.KafkaClusterEndpoints}.
  */
 @NullMarked
 package io.meridian.management.kafka;

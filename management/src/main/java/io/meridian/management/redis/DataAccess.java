@@ -5,6 +5,8 @@ import io.meridian.control.catalog.DatabaseTokens;
 import io.meridian.management.api.ApiCall;
 import io.meridian.management.api.ApiErrors;
 import io.meridian.management.api.Lookups;
+import io.meridian.management.audit.AuditAction;
+import io.meridian.management.identity.Owners;
 import io.meridian.management.identity.Permission;
 import io.meridian.management.identity.Principal;
 import io.meridian.metadata.Database;
@@ -60,6 +62,21 @@ public final class DataAccess {
         }
         String actor = caller.token().isPresent() ? "" : caller.actor();
         return new DataGrant(record, access, origin, actor, () -> mayUse(call, id), credentials);
+    }
+
+    /**
+     * Adds a change of a database's data to its owner's audit log. That keeps only its latest entries, so a database's
+     * token must not be able to push others out.
+     */
+    public static void audit(ApiCall call, DataGrant grant, AuditAction action, String detail) {
+        if (call.principal().token().isEmpty()) {
+            String owner = grant.record().getOwner();
+            call.auditWithoutStalling(
+                    owner.isEmpty() ? Owners.OPERATORS : owner,
+                    action,
+                    grant.record().getUuid(),
+                    detail);
+        }
     }
 
     private boolean mayUse(ApiCall call, String id) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, lists, shows, updates and deletes databases. */
 public final class DatabaseEndpoints {
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final String GLOBAL = "global";
 
     private final DatabaseLookup lookup;

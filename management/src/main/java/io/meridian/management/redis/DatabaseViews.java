@@ -12,6 +12,7 @@ import io.meridian.management.plan.DatabaseLimits;
 import io.meridian.management.region.Addresses;
 import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
+import io.meridian.metadata.HostPort;
 import io.meridian.metadata.User;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
@@ -202,6 +203,8 @@ public final class DatabaseViews {
                 home,
                 at.redisUrl(),
                 at.restUrl(),
+                at.kafka().map(HostPort::toString).orElse(null),
+                at.isKafkaTls(),
                 record.getPlan(),
                 DatabaseLimits.of(record.getLimits()),
                 policy.isEmpty() ? EvictionPolicy.NOEVICTION.configName() : policy,

@@ -93,6 +93,11 @@ public record RedisDatabase(
 
         @Doc("For Redis clients, without credentials.") String redisUrl,
         String restUrl,
+
+        @Doc("The bootstrap server for Kafka clients, as host:port; absent if the node knows no broker.") @Nullable
+        String kafkaEndpoint,
+
+        @Doc("Whether Kafka clients use TLS.") boolean kafkaTls,
         String plan,
         DatabaseLimits limits,
         String evictionPolicy,

@@ -23,12 +23,19 @@ public final class Addresses {
      * This node's client ports.
      *
      * @param advertisedResp its address for cluster-mode clients, if it has one
+     * @param advertisedKafka the address of a broker, if one is configured
      */
     public record Listeners(
-            InetSocketAddress resp, InetSocketAddress rest, Optional<HostPort> advertisedResp, boolean hasTls) {}
+            InetSocketAddress resp,
+            InetSocketAddress rest,
+            Optional<HostPort> advertisedResp,
+            Optional<InetSocketAddress> kafka,
+            Optional<HostPort> advertisedKafka,
+            boolean hasTls) {}
 
-    /** The addresses of one database. */
-    public record Endpoints(HostPort resp, boolean isRespTls, String restUrl) {
+    /** The addresses of one database. It has none for Kafka clients unless this node knows a broker. */
+    public record Endpoints(
+            HostPort resp, boolean isRespTls, String restUrl, Optional<HostPort> kafka, boolean isKafkaTls) {
         public String redisUrl() {
             return (isRespTls ? "rediss://" : "redis://") + resp;
         }
@@ -56,7 +63,9 @@ public final class Addresses {
         int restPort = rest.map(URI::getPort).orElse(ownRest.port());
         String restUrl = rest.map(URI::getScheme).orElse(own.hasTls() ? "https" : "http") + "://"
                 + (restHost.contains(":") ? "[" + restHost + "]" : restHost) + (restPort < 0 ? "" : ":" + restPort);
-        return new Endpoints(new HostPort(named.orElse(resp.host()), resp.port()), isRespTls, restUrl);
+        Optional<HostPort> kafka = own.advertisedKafka().or(() -> own.kafka().map(bound -> reachable(bound, request)));
+        return new Endpoints(
+                new HostPort(named.orElse(resp.host()), resp.port()), isRespTls, restUrl, kafka, own.hasTls());
     }
 
     private static String hostOf(URI url) {

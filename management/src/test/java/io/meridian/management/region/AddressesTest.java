@@ -31,7 +31,8 @@ final class AddressesTest {
                 new DefaultHttpHeaders().add("Host", hostHeader),
                 Map.of(),
                 new Peer(at("192.0.2.9", 1), at("192.0.2.1", 8000), false));
-        Addresses.Listeners own = new Addresses.Listeners(at(bound, 6379), at(bound, 8080), Optional.empty(), false);
+        Addresses.Listeners own = new Addresses.Listeners(
+                at(bound, 6379), at(bound, 8080), Optional.empty(), Optional.empty(), Optional.empty(), false);
         Addresses.Endpoints found = new Addresses(settings, own).of("shop-7", "eu", request);
         return found.redisUrl() + " " + found.restUrl();
     }

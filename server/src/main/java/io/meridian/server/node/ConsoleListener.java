@@ -10,6 +10,7 @@ import io.meridian.http.HttpListener;
 import io.meridian.http.Peer;
 import io.meridian.http.Routes;
 import io.meridian.http.Takeover;
+import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.management.ManagementApi;
 import io.meridian.management.api.ApiDispatcher;
 import io.meridian.management.api.ApiErrors;
@@ -17,6 +18,10 @@ import io.meridian.management.api.Endpoint;
 import io.meridian.management.backup.BackupEndpoints;
 import io.meridian.management.cluster.ClusterEndpoints;
 import io.meridian.management.diagnostics.DiagnosticsEndpoints;
+import io.meridian.management.kafka.GroupEndpoints;
+import io.meridian.management.kafka.RecordEndpoints;
+import io.meridian.management.kafka.TopicAccess;
+import io.meridian.management.kafka.TopicEndpoints;
 import io.meridian.management.redis.DataGrant;
 import io.meridian.management.redis.QueueEndpoints;
 import io.meridian.management.redis.RestEndpoints;
@@ -25,6 +30,7 @@ import io.meridian.management.usage.BillingEndpoints;
 import io.meridian.management.usage.QueueStatisticsEndpoints;
 import io.meridian.management.usage.StatisticsEndpoints;
 import io.meridian.metadata.HostPort;
+import io.meridian.metadata.NodeId;
 import io.meridian.rest.Admission;
 import io.meridian.rest.RestMount;
 import io.meridian.router.audit.Audit;
@@ -75,6 +81,7 @@ final class ConsoleListener implements AutoCloseable {
             HostPort address,
             NodeConfig config,
             Serving serving,
+            SharedResources shared,
             DatabaseBackups backups,
             Optional<Certificates> certificates,
             Audit audit,
@@ -96,6 +103,8 @@ final class ConsoleListener implements AutoCloseable {
                                 serving.respAddress(),
                                 serving.restAddress(),
                                 config.respAddress(config.node()),
+                                serving.kafka().server().map(KafkaServer::address),
+                                advertisedKafka(config, serving),
                                 certificates.isPresent()),
                         serving.router().credentials(),
                         audit));
@@ -113,6 +122,10 @@ final class ConsoleListener implements AutoCloseable {
         this.rest = serving.newRestMount();
         endpoints.addAll(new RestEndpoints(api.dataAccess(), this::serveRest).all());
         endpoints.addAll(new QueueEndpoints(api.dataAccess(), this::serveRest).all());
+        TopicAccess topics = new TopicAccess(api.dataAccess(), serving.kafka().newManagement(config, shared));
+        endpoints.addAll(new TopicEndpoints(topics).all());
+        endpoints.addAll(new RecordEndpoints(topics).all());
+        endpoints.addAll(new GroupEndpoints(topics).all());
         this.diagnostics = new DiagnosticsEndpoints(
                 api.dataAccess(),
                 serving.router().diagnostics(),
@@ -131,6 +144,17 @@ final class ConsoleListener implements AutoCloseable {
                 .and(MisdirectedPublishes.ROUTES);
         this.listener = HttpListener.start(address.host(), address.port(), routes, options());
         serving.closeLast(listener);
+    }
+
+    /** This node's advertised address or, if it has no Kafka port, that of another node of its region. */
+    private static Optional<HostPort> advertisedKafka(NodeConfig config, Serving serving) {
+        Map<NodeId, HostPort> addresses = config.kafka().addresses();
+        if (config.kafka().listen().isPresent()) {
+            return Optional.ofNullable(addresses.get(config.node()));
+        }
+        return serving.topology().nodesOf(config.region()).stream()
+                .flatMap(node -> Optional.ofNullable(addresses.get(node.id())).stream())
+                .findFirst();
     }
 
     private Takeover serveRest(DataGrant grant, String path) {

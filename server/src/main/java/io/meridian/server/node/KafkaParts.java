@@ -10,6 +10,8 @@ import io.meridian.kafka.group.shard.Shards;
 import io.meridian.kafka.instance.InstanceService;
 import io.meridian.kafka.leader.LeaderServices;
 import io.meridian.kafka.maintenance.Maintenance;
+import io.meridian.kafka.manage.TopicManagement;
+import io.meridian.kafka.produce.RecordProducer;
 import io.meridian.kafka.rest.RestGateway;
 import io.meridian.kafka.stream.PartitionStreams;
 import io.meridian.kafka.wire.KafkaLimits;
@@ -17,6 +19,7 @@ import io.meridian.kafka.wire.KafkaServer;
 import io.meridian.metadata.Topology;
 import io.meridian.rest.RestService;
 import io.meridian.router.Router;
+import io.meridian.router.budget.SharedBudget;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.server.config.NodeConfig;
@@ -47,6 +50,7 @@ public final class KafkaParts implements AutoCloseable {
     private final Compactor compactor;
     private final Maintenance maintenance;
     private final InstanceService instances;
+    private final RecordProducer producer;
     private final RestGateway rest;
     private volatile Optional<KafkaServer> server = Optional.empty();
 
@@ -72,7 +76,8 @@ public final class KafkaParts implements AutoCloseable {
         this.groups = GroupCoordinator.of(leaders);
         this.instances = new InstanceService(leaders, heapBytes / REST_HEAP_DIVISOR);
         leaders.register(InstanceService.SERVICE, instances);
-        this.rest = new RestGateway(node, instances, heapBytes / REST_HEAP_DIVISOR);
+        this.producer = new RecordProducer(router);
+        this.rest = new RestGateway(node, producer, instances, heapBytes / REST_HEAP_DIVISOR);
         this.apis = config.kafka().listen().isPresent() ? KafkaApis.of(node, groups) : List.of();
         this.compactor = new Compactor(
                 leaders,
@@ -115,6 +120,17 @@ public final class KafkaParts implements AutoCloseable {
                 rest::handle,
                 RestGateway::handleAnonymous,
                 Optional.of(RestGateway.ERRORS));
+    }
+
+    /** The topics as the management API uses them. */
+    TopicManagement newManagement(NodeConfig config, SharedResources shared) {
+        return new TopicManagement(
+                node,
+                groups,
+                producer,
+                shared.loops().group()::next,
+                new SharedBudget(shared.heapBytes() / REST_HEAP_DIVISOR),
+                config.limits().requestBytes());
     }
 
     public KafkaNode node() {

@@ -405,7 +405,7 @@ public final class Node implements AutoCloseable {
         serving.addCatalogChecks(health);
         doctor.check("placements", serving.placement().controller()::findings);
         if (config.management().listen().isPresent()) {
-            startConsole(config.management().listen().get(), serving, databaseBackups);
+            startConsole(config.management().listen().get(), serving, shared, databaseBackups);
             registerPort(shared, consoleAddress.orElseThrow().port());
         }
         // Started last and so closed first: other nodes count this one as healthy only while all of it runs.
@@ -418,10 +418,11 @@ public final class Node implements AutoCloseable {
                 + consoleAddress.map(address -> ", console " + address).orElse("");
     }
 
-    private void startConsole(HostPort address, Serving serving, DatabaseBackups backups) throws StartException {
+    private void startConsole(HostPort address, Serving serving, SharedResources shared, DatabaseBackups backups)
+            throws StartException {
         ConsoleListener console = listening(
                 "listen.console",
-                () -> new ConsoleListener(address, config, serving, backups, certificates, audit, doctor));
+                () -> new ConsoleListener(address, config, serving, shared, backups, certificates, audit, doctor));
         started("console port", console);
         consoleAddress = Optional.of(console.address());
     }
