@@ -68,7 +68,7 @@ export const test = base.extend<{ queue: Awaited<ReturnType<typeof startQueue>> 
 
 /** Sends each change twice, as a browser does when a connection closes before the response. */
 export function repeatChanges(page: Page) {
-  return page.route("**/qstash/**", async (route) => {
+  return page.route("**/{qstash,kafka}/**", async (route) => {
     if (route.request().method() !== "GET") {
       await route.fetch();
     }

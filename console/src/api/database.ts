@@ -24,6 +24,9 @@ export interface Database {
   port: number;
   redis_url: string;
   rest_url: string;
+  /** Absent if the node knows no Kafka broker. */
+  kafka_endpoint?: string;
+  kafka_tls: boolean;
   plan: string;
   limits: Record<string, number | undefined>;
   db_memory_threshold: number;
