@@ -51,9 +51,16 @@ class TopicRightsIT {
     }
 
     @Test
-    void theReadOnlyUserConsumesAndCommitsButChangesNothing() throws Exception {
+    void aUserThatMayOnlyReadConsumesAndCommits() {
+        assertThat(probe(userWith("%R~* +@read")).consumes("secrets", "billing"))
+                .isTrue();
+    }
+
+    @Test
+    void theTokenThatMayBePublicSeesTopicsButUsesNoGroupAndChangesNothing() throws Exception {
         RightsProbe reader = probe(new SaslUser(tenant.name(), tenant.readOnlyToken()));
-        assertThat(reader.consumes("secrets", "readers")).isTrue();
+        assertThat(reader.topics()).contains("secrets");
+        assertThat(reader.consumes("secrets", "readers")).isFalse();
         assertThat(reader.produces("secrets")).isFalse();
         assertThat(reader.transacts("id", "secrets")).isFalse();
         assertThat(reader.creates("new")).isFalse();

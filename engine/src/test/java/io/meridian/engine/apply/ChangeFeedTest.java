@@ -272,6 +272,22 @@ class ChangeFeedTest {
     }
 
     @Test
+    void aSmallFeedKeepsItsRecordsWhenAnotherTopicFillsTheQuota() {
+        group.policy = new CommandPolicy(new TopicLimits(10, 100_000), 1);
+        feed("* WITHVALUES");
+        group.run("SET first v");
+        group.run("TOPIC.ADD clicks " + "x".repeat(99_600));
+
+        for (int i = 0; i < 6; i++) {
+            group.run("SET k " + i);
+            group.millis += 10_000;
+            var _ = group.run(new Maintain());
+        }
+
+        assertThat(group.records("changes", 0)).hasSize(7);
+    }
+
+    @Test
     void aFeedLearnsOfARaisedQuota() {
         group.policy = new CommandPolicy(new TopicLimits(10, 100_000), 1);
         feed("* WITHVALUES");

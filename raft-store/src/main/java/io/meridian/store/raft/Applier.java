@@ -289,8 +289,9 @@ public final class Applier extends StateMachineAdapter {
         counters.entries.increment();
         counters.entryBytes.add(entry.length());
         sinceSnapshot.add(
-                entry.length(),
-                Math.min(recordBytes, entry.length()),
+                // Change feeds and scripts write records that are not in the entry, and a replay writes them again.
+                Math.max(recordBytes, entry.length()),
+                recordBytes,
                 THREADS.getCurrentThreadCpuTime() - startedNanos,
                 state.memory().pinnedBytes());
         return effects;

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A deletion does not wait for a snapshot. Applying an entry reads no file, so a restart gets to the entry that
  * removed a segment without it, provided that the entry is on disk.
+ *
+ * <p>Until the log is replayed, a later entry may still name a file from before the restart, so those stay. But the
+ * replay also writes segments again that were deleted long ago, and all of them together may not fit on the disk.
  */
 final class Inventory {
     /** How long an unused file stays, for readers here and on other nodes that have seen an earlier state. */
@@ -110,7 +113,7 @@ final class Inventory {
         Map<SegmentFile, Unused> unused = new HashMap<>();
         Unused now = new Unused(listing.index(), clock.nanos());
         for (SegmentFile file : existing) {
-            if (version.isCaughtUp && !named.contains(file.name())) {
+            if ((version.isCaughtUp || file.isNew()) && !named.contains(file.name())) {
                 unused.put(file, known == null ? now : known.unused.getOrDefault(file, now));
             }
         }
@@ -128,7 +131,9 @@ final class Inventory {
             if (holds > 0 || !hasTime.getAsBoolean()) {
                 return;
             }
-            boolean isOld = clock.nanos() - entry.getValue().nanos >= KEPT_NANOS || owner.isShortOfSpace();
+            boolean isOld = clock.nanos() - entry.getValue().nanos >= KEPT_NANOS
+                    || owner.isShortOfSpace()
+                    || !owner.isCaughtUp();
             if (isOld && owner.isOnDisk(entry.getValue().index)) {
                 var _ = files.delete(entry.getKey());
             }

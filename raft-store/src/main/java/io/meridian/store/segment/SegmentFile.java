@@ -12,6 +12,7 @@ final class SegmentFile {
     private final SegmentName name;
     private final String fileName;
     private final AtomicLong nodeCheckpoints;
+    private final boolean isNew;
     private final Object checkLock = new Object();
 
     // Guarded by the monitor.
@@ -31,6 +32,7 @@ final class SegmentFile {
         this.name = name;
         this.fileName = name.fileName();
         this.nodeCheckpoints = nodeCheckpoints;
+        this.isNew = size == 0;
         this.size = size;
         this.valid = synced;
         this.synced = synced;
@@ -40,6 +42,11 @@ final class SegmentFile {
 
     SegmentName name() {
         return name;
+    }
+
+    /** Whether the file had no bytes when the replica started. */
+    boolean isNew() {
+        return isNew;
     }
 
     String fileName() {

@@ -340,6 +340,7 @@ final class SegmentFolderTest {
     @Test
     void anUnusedFileStaysUntilItsRemovalIsReplayedAndOnDiskAndNoHoldRemains() throws IOException {
         apply(1, 100);
+        restart();
         owner.named.clear();
         owner.isCaughtUp = false;
         passSeconds(10);
@@ -356,6 +357,19 @@ final class SegmentFolderTest {
 
         assertThat(file()).doesNotExist();
         assertThatThrownBy(() -> readFrom(0)).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void aReplayDeletesTheFilesThatItHasWrittenAndNoLongerNeeds() throws IOException {
+        owner.isCaughtUp = false;
+        apply(1, 100);
+        passSeconds(1);
+        assertThat(file()).exists();
+
+        owner.named.clear();
+        passSeconds(1);
+
+        assertThat(file()).doesNotExist();
     }
 
     @Test

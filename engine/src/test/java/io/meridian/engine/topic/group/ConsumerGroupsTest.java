@@ -128,6 +128,14 @@ class ConsumerGroupsTest {
     }
 
     @Test
+    void offsetsTakeOnlyAPartOfTheMemoryThatEvictingKeysWouldFree() {
+        topics.redis.precedeWrites(new Section.HiddenLimit(0, 20 << 20));
+
+        assertThat(commit("a", 0, 1, "x".repeat(2_000_000))).isEqualTo(TopicError.NONE);
+        assertThat(commit("b", 0, 1, "x".repeat(1_000_000))).isEqualTo(TopicError.POLICY_VIOLATION);
+    }
+
+    @Test
     void aFullDatabaseTakesNoNewGroupAndAnOverdrawnOneOnlyAdvancesOffsets() {
         commit("g", 0, 1, "");
 
