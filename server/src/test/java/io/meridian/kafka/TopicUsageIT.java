@@ -6,6 +6,7 @@ import static io.meridian.kafka.RawPartition.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.server.testing.Await;
 import io.meridian.server.testing.Client;
 import io.meridian.server.testing.ManagementClient;
@@ -13,7 +14,19 @@ import io.meridian.server.testing.Tenants;
 import io.meridian.server.testing.Tenants.Tenant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the clients of topics are billed for, and the disk quota of a managed database. */
+/** What the clients of topics are billed for, and the quotas of a managed database. */
 @Tag("long")
 class TopicUsageIT {
     @RegisterExtension
@@ -64,6 +77,66 @@ class TopicUsageIT {
     }
 
     @Test
+    void aGroupRequestCountsUnlessItIsAHeartbeatOrRepeatsACommit() {
+        ConsumerGroupHeartbeatRequestData member = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("members")
+                .setMemberId("one")
+                .setRebalanceTimeoutMs(60_000)
+                .setTopicPartitions(List.of())
+                .setSubscribedTopicNames(List.of(partition.topic()));
+        Runnable heartbeat = () -> {
+            var response = raw.call(member, 1, ConsumerGroupHeartbeatResponseData.class);
+            assertThat(response.errorCode()).isZero();
+            member.setMemberEpoch(response.memberEpoch());
+        };
+
+        assertCounts(1, 0, 0, heartbeat);
+        assertCounts(0, 0, 0, heartbeat);
+        assertCounts(1, 0, 0, () -> commit(5));
+        assertCounts(0, 0, 0, () -> commit(5));
+        assertCounts(1, 0, 0, () -> commit(6));
+        assertCounts(1, 0, 0, () -> raw.call(new ListGroupsRequestData(), 5, ListGroupsResponseData.class));
+    }
+
+    @Test
+    void theDailyQuotaRefusesCommits() {
+        limit("'commands_per_day':1");
+        AtomicLong offset = new AtomicLong();
+
+        Await.until("the quota applies", () -> commit(offset.incrementAndGet()) == Errors.POLICY_VIOLATION);
+    }
+
+    /** Describing groups writes nothing, and reads too little to be charged for it. */
+    @Test
+    void theCoordinatorsWorkUsesUpTheTimeBudget() {
+        limit("'time_per_minute_millis':600");
+        TimeBudgets budgets =
+                kafka.cluster().node(KafkaFixture.NODE).router().quotas().timeBudgets();
+        DescribeGroupsRequestData describe = new DescribeGroupsRequestData()
+                .setGroups(
+                        IntStream.range(0, 10_000).mapToObj(i -> "group-" + i).toList());
+
+        Await.until("the database is throttled", () -> {
+            var _ = raw.call(describe, 5, DescribeGroupsResponseData.class);
+            return budgets.throttled().stream().anyMatch(throttled -> throttled.database() == tenant.id());
+        });
+    }
+
+    private Errors commit(long offset) {
+        OffsetCommitRequestTopic topic = new OffsetCommitRequestTopic()
+                .setName(partition.topic())
+                .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+        OffsetCommitRequestData request =
+                new OffsetCommitRequestData().setGroupId("simple").setTopics(List.of(topic));
+        return Errors.forCode(raw.call(request, 9, OffsetCommitResponseData.class)
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .errorCode());
+    }
+
+    @Test
     void aRedisCommandOnATopicCountsOnce() {
         try (Client redis = new Tenants(kafka.cluster()).client(KafkaFixture.NODE, tenant)) {
             assertCounts(
@@ -99,12 +172,16 @@ class TopicUsageIT {
 
     @Test
     void aDatabasesOwnDiskQuotaReplacesTheNodes() {
-        var _ = operator.send("PATCH", "/v2/redis/database/" + tenant.uuid(), "{'limits':{'topic_disk_bytes':4096}}")
-                .ok();
+        limit("'topic_disk_bytes':4096");
 
         Await.until(
                 "the quota applies",
                 () -> partition.produce(batchOf(5_000)).errorCode() == Errors.POLICY_VIOLATION.code());
+    }
+
+    private void limit(String field) {
+        var _ = operator.send("PATCH", "/v2/redis/database/" + tenant.uuid(), "{'limits':{" + field + "}}")
+                .ok();
     }
 
     private KafkaRest rest() {

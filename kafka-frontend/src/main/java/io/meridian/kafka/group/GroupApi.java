@@ -48,6 +48,14 @@ enum GroupApi {
         };
     }
 
+    /** Staying in a group and leaving it are free, and {@link GroupOffsets} decides about a plain commit. */
+    boolean isAlwaysCounted() {
+        return switch (this) {
+            case HEARTBEAT, CONSUMER_GROUP_HEARTBEAT, LEAVE_GROUP, OFFSET_COMMIT -> false;
+            default -> true;
+        };
+    }
+
     long waitMillis() {
         return this == JOIN_GROUP || this == SYNC_GROUP ? REBALANCE_MILLIS_MAX : 0;
     }

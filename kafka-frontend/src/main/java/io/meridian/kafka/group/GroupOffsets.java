@@ -5,13 +5,17 @@ import io.meridian.engine.topic.ReadTopics;
 import io.meridian.engine.topic.group.ReadOffsets;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.kafka.api.TopicRights;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -56,6 +60,9 @@ public final class GroupOffsets {
         allowed.topics().removeIf(topic -> errorFor(caller, topic.name()) != Errors.NONE);
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         if (!allowed.topics().isEmpty()) {
+            if (changesAnOffset(caller, allowed)) {
+                caller.session().countRequest();
+            }
             var _ = shard.call(caller, allowed, response);
         }
         for (OffsetCommitRequestTopic topic : request.topics()) {
@@ -72,6 +79,30 @@ public final class GroupOffsets {
             }
         }
         return response;
+    }
+
+    /** An idle consumer repeats its last commit every few seconds, which is as free as its heartbeats. */
+    private static boolean changesAnOffset(GroupCaller caller, OffsetCommitRequestData request) {
+        List<ReadOffsets.Wanted> wanted = request.topics().stream()
+                .map(topic -> new ReadOffsets.Wanted(
+                        topic.name(),
+                        topic.partitions().stream()
+                                .map(OffsetCommitRequestPartition::partitionIndex)
+                                .toList()))
+                .toList();
+        caller.session().exemptReads();
+        Map<TopicPartition, Long> stored = new HashMap<>();
+        for (ReadOffsets.Position position :
+                caller.session().read(new ReadOffsets(request.groupId(), Optional.of(wanted)))) {
+            position.committed()
+                    .ifPresent(committed ->
+                            stored.put(new TopicPartition(position.topic(), position.partition()), committed.offset()));
+        }
+        return request.topics().stream()
+                .anyMatch(topic -> topic.partitions().stream()
+                        .anyMatch(partition -> !Objects.equals(
+                                stored.get(new TopicPartition(topic.name(), partition.partitionIndex())),
+                                partition.committedOffset())));
     }
 
     /** Adds offsets to a transaction, which commits them when it ends. */

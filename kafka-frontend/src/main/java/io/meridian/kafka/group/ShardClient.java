@@ -46,6 +46,9 @@ final class ShardClient {
      * @throws ApiException if the request fails as a whole
      */
     <R extends ApiMessage> R call(GroupCaller caller, ApiMessage request, R response) {
+        if (isCounted(request)) {
+            caller.session().countRequest();
+        }
         ShardRequest.Response result = send(Sender.of(caller), request, Optional.empty());
         if (result.wantsTopicAccess() && request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
             sendTopicAccess(caller, heartbeat.groupId());
@@ -53,7 +56,14 @@ final class ShardClient {
         return ShardRequest.decode(response, result.body(), GroupApi.of(request).maxVersion());
     }
 
-    /** The same without a session, and therefore without regular expressions. */
+    /** Whether a request counts towards the database's quotas. With KIP-848, a heartbeat with epoch 0 is a join. */
+    private static boolean isCounted(ApiMessage request) {
+        return request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                ? heartbeat.memberEpoch() == 0
+                : GroupApi.of(request).isAlwaysCounted();
+    }
+
+    /** Runs a request without a session, and therefore without quotas and regular expressions. */
     <R extends ApiMessage> R call(Sender sender, ApiMessage request, R response) {
         return ShardRequest.decode(
                 response,
@@ -64,6 +74,7 @@ final class ShardClient {
     /** Lets the shard resolve a group's regular expressions with this member's rights. */
     private void sendTopicAccess(GroupCaller caller, String group) {
         try {
+            caller.session().exemptReads();
             Map<Boolean, List<String>> topics = caller.session().readLatest(ReadTopics.ALL).topics().stream()
                     .map(Topic::name)
                     .collect(Collectors.partitioningBy(caller.rights()::mayDescribe));

@@ -7,6 +7,9 @@ import io.meridian.engine.entry.Replica;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.topic.TopicOperation;
 import io.meridian.engine.topic.model.TopicLimits;
+import io.meridian.metadata.Database;
+import io.meridian.proto.DatabaseRecord;
+import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.route.GroupRoute;
 import java.util.Optional;
 
@@ -28,6 +31,27 @@ public final class Leadership {
 
     public String group() {
         return route.name();
+    }
+
+    /** Who shares the node's threads fairly with others: the database's owner, or the database if it has none. */
+    public String tenant() {
+        return groups.router()
+                .catalog()
+                .find(database)
+                .flatMap(Database::record)
+                .map(DatabaseRecord::getOwner)
+                .filter(owner -> !owner.isEmpty())
+                .orElse("#" + database);
+    }
+
+    /** Charges work on this node to the database's time budget, and returns how long further work should wait. */
+    public long chargeTime(long nanos) {
+        TimeBudgets budgets = groups.router().quotas().timeBudgets();
+        Replica replica = route.localReplica();
+        if (replica != null) {
+            budgets.charge(replica, database, nanos);
+        }
+        return budgets.waitNanos(database);
     }
 
     /** Whether the database is still in this group and this node leads it, as far as it knows. */

@@ -2,6 +2,7 @@
 package io.meridian.kafka.wire;
 
 import io.meridian.kafka.api.KafkaApi;
+import io.meridian.kafka.group.shard.Shards;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -27,5 +28,6 @@ final class WarmUp {
             var _ = response.size(new ObjectSerializationCache(), version);
         }
         var _ = Responses.wrap(new ApiVersionsResponseData(), (short) 0).errorCounts();
+        Shards.warmUp();
     }
 }

@@ -11,7 +11,7 @@ import io.meridian.engine.Bytes;
  * @param members how many of the group's members this record declares
  */
 public record GroupRecord(Bytes key, Bytes value, int members) {
-    long bytes() {
+    public long bytes() {
         return (long) key.length() + value.length();
     }
 }

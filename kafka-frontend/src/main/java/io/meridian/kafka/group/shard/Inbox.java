@@ -2,6 +2,7 @@
 package io.meridian.kafka.group.shard;
 
 import io.meridian.engine.Bytes;
+import io.meridian.router.budget.SharedBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,9 @@ final class Inbox {
     /** A batch ends at this size, so that its write is small enough for a full disk. */
     private static final int BATCH_BYTES = 64 << 10;
 
+    private final SharedBudget nodeBudget;
+    private final int database;
+
     /** These three are guarded by the monitor. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
@@ -33,14 +37,20 @@ final class Inbox {
         }
     }
 
+    Inbox(SharedBudget nodeBudget, int database) {
+        this.nodeBudget = nodeBudget;
+        this.database = database;
+    }
+
     synchronized CompletableFuture<Bytes> add(Bytes request) {
         Waiting added = new Waiting(request, System.nanoTime(), new CompletableFuture<>());
-        if (isClosed || bytes + added.bytes() > BYTES_MAX) {
+        if (isClosed || bytes + added.bytes() > BYTES_MAX || !nodeBudget.hasRoom(database)) {
             return CompletableFuture.failedFuture(
                     Errors.NOT_COORDINATOR.exception("the group coordinator is " + (isClosed ? "reloading" : "busy")));
         }
         waiting.add(added);
         bytes += added.bytes();
+        var _ = nodeBudget.acquire(database, added.bytes());
         notifyAll();
         return added.response;
     }
@@ -78,6 +88,7 @@ final class Inbox {
         Waiting next = waiting.poll();
         if (next != null) {
             bytes -= next.bytes();
+            nodeBudget.release(database, next.bytes());
         }
         return next;
     }

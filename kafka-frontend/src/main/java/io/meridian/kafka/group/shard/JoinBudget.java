@@ -60,6 +60,12 @@ final class JoinBudget {
         });
     }
 
+    /** The size of the kept requests. Members that have left count for up to a second. */
+    long bytes() {
+        recount();
+        return bytes;
+    }
+
     /** Keeps the larger size, since the shard may refuse the request and keep the earlier one. */
     private void count(Member member, int size) {
         int old = members.getOrDefault(member, 0);

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 
 /** The changes of one round of a shard, and the responses that wait until they are stored. */
 final class Round {
@@ -27,9 +26,8 @@ final class Round {
     private final List<String> deletedGroups = new ArrayList<>();
     private final Queue<Runnable> whenStored = new ArrayDeque<>();
 
-    void store(CoordinatorRecord record) {
-        records.computeIfAbsent(StoredRecords.groupOf(record), _ -> new ArrayList<>())
-                .add(StoredRecords.encode(record));
+    void store(String group, GroupRecord record) {
+        records.computeIfAbsent(group, _ -> new ArrayList<>()).add(record);
     }
 
     /** @param result receives the engine's verdict, before the responses are sent */

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.group.shard;
 
+import io.meridian.engine.Bytes;
 import io.meridian.engine.topic.group.CoordinatorOperations.GroupRecords;
+import io.meridian.engine.topic.group.GroupRecord;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,6 +58,12 @@ final class Shard implements AutoCloseable {
     /** No member joins beyond this. Each has one or two timers, from the moment that it is given an id. */
     private static final int TIMERS_MAX = 20_000;
 
+    /** These estimate the heap: of an empty shard, of a group, topic, timer or record, and of a record's byte. */
+    private static final long EMPTY_BYTES = 32 << 10;
+
+    private static final long ITEM_BYTES = 512;
+    private static final long BYTES_PER_STORED_BYTE = 4;
+
     private final ShardTimers timers = new ShardTimers();
     private final RegexTasks regexes = new RegexTasks();
     private final GroupCoordinatorShard kafka = ShardConfig.newShard(timers, regexes);
@@ -64,6 +72,11 @@ final class Shard implements AutoCloseable {
 
     /** Ends a member's JoinGroup or SyncGroup that waits for a rebalance. */
     private final Map<Waiter, Runnable> waiting = new HashMap<>();
+
+    /** The size of the last record of each key, and their sum. */
+    private final Map<Bytes, Long> recordSizes = new HashMap<>();
+
+    private long recordBytes;
 
     private TopicsImage topics = TopicsImage.NONE;
     private Round round = new Round();
@@ -86,6 +99,7 @@ final class Shard implements AutoCloseable {
                 continue;
             }
             groups.add(group.group());
+            group.records().forEach(this::countRecord);
             try {
                 group.records().forEach(record -> replay(StoredRecords.decode(record)));
             } catch (RuntimeException unreadable) {
@@ -101,6 +115,21 @@ final class Shard implements AutoCloseable {
         topics = current;
         kafka.onLoaded(current);
         ShardConfig.UNUSED_TIMERS.forEach(timers::cancel);
+    }
+
+    /** An estimate of the heap that the shard uses. */
+    long heapBytes() {
+        long items = (long) groups.size() + topics.topicNames().size() + timers.size() + recordSizes.size();
+        return EMPTY_BYTES + ITEM_BYTES * items + BYTES_PER_STORED_BYTE * recordBytes + joins.bytes();
+    }
+
+    private void countRecord(GroupRecord record) {
+        boolean isTombstone = record.value().isEmpty();
+        // A loaded key is a slice of its page.
+        Long before = isTombstone
+                ? recordSizes.remove(record.key())
+                : recordSizes.put(record.key().copy(), record.bytes());
+        recordBytes += (isTombstone ? 0 : record.bytes()) - (before == null ? 0 : before);
     }
 
     boolean hasGroup(String group) {
@@ -270,7 +299,9 @@ final class Shard implements AutoCloseable {
             if (result.replayRecords()) {
                 replay(record);
             }
-            round.store(record);
+            GroupRecord stored = StoredRecords.encode(record);
+            countRecord(stored);
+            round.store(StoredRecords.groupOf(record), stored);
         }
         if (result.appendFuture() != null) {
             round.whenStored(() -> result.appendFuture().complete(null));

@@ -23,13 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,17 +58,27 @@ final class ShardLoop {
     /** After a failure that a client can repeat at will, the next shard waits for this long. */
     private static final long PENALTY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A database that is out of time still gets a round after this long, or after a multiple of its last one. */
+    private static final long THROTTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int THROTTLE_ROUNDS = 5;
+
     private final Leadership leadership;
-    private final ExecutorService workers;
-    private final Inbox inbox = new Inbox();
+    private final ShardWorkers workers;
+    private final Inbox inbox;
+    private final ShardMemory memory;
     private final Map<Long, CompletableFuture<Bytes>> unanswered = new ConcurrentHashMap<>();
     private long lastCall;
     private long fence;
     private long writtenNanos = System.nanoTime();
+    // The workers' time that has not been charged yet.
+    private final AtomicLong workNanos = new AtomicLong();
 
-    ShardLoop(Leadership leadership, ExecutorService workers) {
+    ShardLoop(Leadership leadership, ShardWorkers workers, Inbox inbox, ShardMemory memory) {
         this.leadership = leadership;
         this.workers = workers;
+        this.inbox = inbox;
+        this.memory = memory;
     }
 
     Inbox inbox() {
@@ -77,6 +88,9 @@ final class ShardLoop {
     void run() {
         boolean isRepeatable = false;
         try {
+            if (!memory.hasRoom()) {
+                throw ShardMemory.exhausted();
+            }
             fence = leadership.run(new ClaimGroups());
             try (Shard shard = onWorker(Shard::new)) {
                 if (load(shard)) {
@@ -89,6 +103,12 @@ final class ShardLoop {
                     leadership.database(),
                     refused.getMessage());
             isRepeatable = KafkaErrors.of(refused).error() == Errors.POLICY_VIOLATION;
+        } catch (CoordinatorNotAvailableException outOfMemory) {
+            LOG.warn(
+                    "the consumer groups of database {} are unavailable: {}",
+                    leadership.database(),
+                    outOfMemory.getMessage());
+            isRepeatable = true;
         } catch (ControlException | RejectedExecutionException unavailable) {
             LOG.debug(
                     "the group coordinator of database {} has stopped: {}",
@@ -104,6 +124,7 @@ final class ShardLoop {
             isRepeatable = true;
         } finally {
             inbox.close();
+            memory.close();
             ApiException unknown = Errors.COORDINATOR_NOT_AVAILABLE.exception("the group coordinator is reloading");
             unanswered.values().forEach(response -> response.completeExceptionally(unknown));
         }
@@ -121,6 +142,7 @@ final class ShardLoop {
                 reset(unreadable.get());
                 return false;
             }
+            memory.resize(onWorker(shard::heapBytes));
             from = page.next();
         }
         TopicsImage topics = readTopics(leadership.run(new ConfirmClaim(fence)));
@@ -147,9 +169,18 @@ final class ShardLoop {
             }
             if (!calls.isEmpty() || shard.timers().nanosUntilDue() == 0) {
                 runRound(shard, calls);
+                chargeTime();
                 usedNanos = System.nanoTime();
             }
         }
+    }
+
+    /** Charges the workers' time to the database's time budget, and pauses while that is used up. */
+    private void chargeTime() {
+        long nanos = workNanos.getAndSet(0);
+        long waitNanos = leadership.chargeTime(nanos);
+        // Requests wait in the inbox meanwhile, where they keep their members' sessions alive.
+        LockSupport.parkNanos(Math.min(waitNanos, Math.max(THROTTLE_NANOS, THROTTLE_ROUNDS * nanos)));
     }
 
     private void runRound(Shard shard, List<ShardCall> calls) {
@@ -172,11 +203,12 @@ final class ShardLoop {
             unanswered.put(number, call.response());
             var _ = call.response().whenComplete((_, _) -> unanswered.remove(number));
         }
-        runOnWorker(() -> {
+        memory.resize(onWorker(() -> {
             shard.update(topics);
             admitted.forEach(shard::run);
             shard.runTimers(servedNanos);
-        });
+            return shard.heapBytes();
+        }));
         Round round = shard.round();
         List<TopicError> commitErrors = List.of();
         if (round.hasChanges() || startNanos - writtenNanos >= WRITE_NANOS_MAX) {
@@ -210,6 +242,12 @@ final class ShardLoop {
         if (groups.isEmpty()) {
             return calls;
         }
+        if (!memory.hasRoom()) {
+            calls.stream()
+                    .filter(call -> groupOf.apply(call).isPresent())
+                    .forEach(call -> call.response().completeExceptionally(ShardMemory.exhausted()));
+            return calls.stream().filter(call -> groupOf.apply(call).isEmpty()).toList();
+        }
         List<Optional<TopicError.Refusal>> refusals = leadership.run(new AdmitMembers(fence, groups));
         List<ShardCall> admitted = new ArrayList<>();
         for (ShardCall call : calls) {
@@ -227,10 +265,20 @@ final class ShardLoop {
     }
 
     private void runOnWorker(Runnable task) {
-        CompletableFuture.runAsync(task, workers).join();
+        var _ = onWorker(() -> {
+            task.run();
+            return true;
+        });
     }
 
     private <T> T onWorker(Supplier<T> task) {
-        return CompletableFuture.supplyAsync(task, workers).join();
+        return workers.run(leadership.tenant(), () -> {
+            long startNanos = System.nanoTime();
+            try {
+                return task.get();
+            } finally {
+                workNanos.addAndGet(System.nanoTime() - startNanos);
+            }
+        });
     }
 }

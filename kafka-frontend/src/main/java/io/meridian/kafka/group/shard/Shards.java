@@ -4,34 +4,21 @@ package io.meridian.kafka.group.shard;
 import io.meridian.engine.Bytes;
 import io.meridian.kafka.leader.LeaderService;
 import io.meridian.kafka.leader.Leadership;
+import io.meridian.router.budget.SharedBudget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Runs a shard for each database whose consumer groups are in use and whose main group this node leads. */
 public final class Shards implements LeaderService, AutoCloseable {
     public static final String SERVICE = "groups";
 
-    /**
-     * Platform threads, so that a long assignment is preempted and holds no carrier of the virtual threads. A database
-     * uses one at a time.
-     */
-    private static final int THREADS_MAX = 16;
-
-    private static final long THREAD_IDLE_SECONDS = 10;
-
-    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
-            THREADS_MAX,
-            THREADS_MAX,
-            THREAD_IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("kafka-groups-", 0).factory());
+    private final ShardWorkers workers = new ShardWorkers();
+    private final SharedBudget shardMemory;
+    // Separate, so that large shards do not keep heartbeats out.
+    private final SharedBudget inboxMemory;
 
     /** These two are guarded by the monitor. */
     private final Map<Integer, ShardLoop> loops = new HashMap<>();
@@ -39,7 +26,14 @@ public final class Shards implements LeaderService, AutoCloseable {
     private boolean isClosed;
 
     public Shards() {
-        workers.allowCoreThreadTimeOut(true);
+        long budgetBytes = Runtime.getRuntime().maxMemory() / 16;
+        this.shardMemory = new SharedBudget(budgetBytes);
+        this.inboxMemory = new SharedBudget(budgetBytes / 2);
+    }
+
+    /** Loads the classes that shards need. Blocks. */
+    public static void warmUp() {
+        var _ = ShardWarmUp.run();
     }
 
     @Override
@@ -55,7 +49,8 @@ public final class Shards implements LeaderService, AutoCloseable {
             return Optional.empty();
         }
         return Optional.of(loops.computeIfAbsent(leadership.database(), database -> {
-            ShardLoop loop = new ShardLoop(leadership, workers);
+            ShardLoop loop = new ShardLoop(
+                    leadership, workers, new Inbox(inboxMemory, database), new ShardMemory(shardMemory, database));
             Thread.ofVirtual().name("kafka-groups").start(() -> {
                 try {
                     loop.run();
@@ -75,6 +70,6 @@ public final class Shards implements LeaderService, AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         loops.values().forEach(loop -> loop.inbox().close());
-        workers.shutdown();
+        workers.close();
     }
 }
